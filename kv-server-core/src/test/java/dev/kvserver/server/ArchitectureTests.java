@@ -36,6 +36,7 @@ import dev.kvserver.server.options.AutopilotOptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
@@ -65,7 +66,7 @@ class ArchitectureTests {
 			"store.auth", "store.mvcc.browse", "store.mvcc", "store.mvcc.checkpoint", "store.mvcc.compaction",
 			"store.mvcc.view", "store.mvcc.index", "store.lease", "store.storage", "store.bolt", "store.key",
 			"support.tls", "extension", "options", "backup", "tls", "support.loop", "support.memory", "support.metrics",
-			"support.crypto", "support.proto", "report", "failure", "flags");
+			"crypto", "support.proto", "report", "failure", "flags");
 
 	/**
 	 * Packages with replicated state, which must be the same on all members and after a
@@ -85,6 +86,16 @@ class ArchitectureTests {
 	void packagesUseOnlyThoseBelowThem() {
 		assertThat(CLASSES.size()).isGreaterThanOrEqualTo(LAYERS.size());
 		classes().should(useOnlyLowerPackages()).check(CLASSES);
+	}
+
+	@Test
+	void sharedPackagesDoNotUseTheLayers() {
+		noClasses().that()
+			.resideInAPackage(ROOT + ".internal.shared..")
+			.should()
+			.dependOnClassesThat(
+					resideInAnyPackage(ROOT + ".internal..").and(not(resideInAnyPackage(ROOT + ".internal.shared.."))))
+			.check(CLASSES);
 	}
 
 	@Test

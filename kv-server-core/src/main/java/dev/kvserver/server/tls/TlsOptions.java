@@ -6,7 +6,7 @@ import java.util.List;
 
 import dev.kvserver.api.KvOptions;
 import dev.kvserver.api.internal.Checks;
-import dev.kvserver.server.internal.support.crypto.CipherSuites;
+import dev.kvserver.server.internal.shared.crypto.CipherSuites;
 import org.jspecify.annotations.Nullable;
 
 /**

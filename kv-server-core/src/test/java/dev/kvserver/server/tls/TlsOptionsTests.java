@@ -10,7 +10,7 @@ import java.util.function.UnaryOperator;
 import javax.net.ssl.KeyManagerFactory;
 
 import dev.kvserver.server.failure.TlsException;
-import dev.kvserver.server.internal.support.crypto.CipherSuites;
+import dev.kvserver.server.internal.shared.crypto.CipherSuites;
 import dev.kvserver.server.internal.support.tls.TlsContext;
 import dev.kvserver.testing.Certificates;
 import org.junit.jupiter.api.Test;

@@ -24,7 +24,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 import dev.kvserver.api.internal.SavedText;
 import dev.kvserver.server.failure.TlsException;
-import dev.kvserver.server.internal.support.crypto.CertificateNames;
+import dev.kvserver.server.internal.shared.crypto.CertificateNames;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsOptions;

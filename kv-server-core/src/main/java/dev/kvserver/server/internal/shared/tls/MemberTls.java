@@ -9,7 +9,7 @@ import javax.net.ssl.TrustManagerFactory;
 
 import dev.kvserver.api.internal.tls.ServerTrustManager;
 import dev.kvserver.server.failure.TlsException;
-import dev.kvserver.server.internal.support.crypto.IssuerRestrictions;
+import dev.kvserver.server.internal.shared.crypto.IssuerRestrictions;
 import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsOptions;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;

@@ -17,8 +17,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 
 import dev.kvserver.api.internal.SavedText;
 import dev.kvserver.server.failure.TlsException;
-import dev.kvserver.server.internal.support.crypto.KeyChecks;
-import dev.kvserver.server.internal.support.crypto.PemKeys;
+import dev.kvserver.server.internal.shared.crypto.KeyChecks;
+import dev.kvserver.server.internal.shared.crypto.PemKeys;
 import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsSource;
 import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;

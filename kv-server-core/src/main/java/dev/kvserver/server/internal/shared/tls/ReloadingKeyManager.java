@@ -12,7 +12,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 import dev.kvserver.server.failure.TlsException;
-import dev.kvserver.server.internal.support.crypto.FileVersion;
+import dev.kvserver.server.internal.shared.crypto.FileVersion;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -26,8 +26,8 @@ import java.util.Set;
 
 import dev.kvserver.api.internal.OwnerOnly;
 import dev.kvserver.server.failure.TlsException;
-import dev.kvserver.server.internal.support.crypto.Der;
-import dev.kvserver.server.internal.support.crypto.PemKeys;
+import dev.kvserver.server.internal.shared.crypto.Der;
+import dev.kvserver.server.internal.shared.crypto.PemKeys;
 import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsSource;
 import io.netty.util.NetUtil;

@@ -15,7 +15,7 @@ import org.jose4j.lang.IntegrityException;
 import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.server.internal.support.crypto.PemKeys;
+import dev.kvserver.server.internal.shared.crypto.PemKeys;
 
 /**
  * The keys that sign and verify tokens. With only a public key, tokens are verified but

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import dev.kvserver.server.failure.TlsException;
-import dev.kvserver.server.internal.support.crypto.CertificateNames;
+import dev.kvserver.server.internal.shared.crypto.CertificateNames;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import dev.kvserver.server.tls.TlsOptions;
 

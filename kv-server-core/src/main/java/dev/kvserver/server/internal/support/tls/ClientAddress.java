@@ -7,7 +7,7 @@ import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
 
-import dev.kvserver.server.internal.support.crypto.CertificateNames;
+import dev.kvserver.server.internal.shared.crypto.CertificateNames;
 
 /**
  * Checks whether the certificate of a client matches the client's address, as etcd does

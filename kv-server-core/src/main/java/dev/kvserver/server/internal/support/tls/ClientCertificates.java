@@ -13,8 +13,8 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.failure.TlsException;
-import dev.kvserver.server.internal.support.crypto.CertificateNames;
-import dev.kvserver.server.internal.support.crypto.IssuerRestrictions;
+import dev.kvserver.server.internal.shared.crypto.CertificateNames;
+import dev.kvserver.server.internal.shared.crypto.IssuerRestrictions;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TlsOptions;
 

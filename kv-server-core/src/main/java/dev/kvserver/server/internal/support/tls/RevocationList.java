@@ -21,8 +21,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.failure.TlsException;
-import dev.kvserver.server.internal.support.crypto.FileVersion;
-import dev.kvserver.server.internal.support.crypto.PemKeys;
+import dev.kvserver.server.internal.shared.crypto.FileVersion;
+import dev.kvserver.server.internal.shared.crypto.PemKeys;
 
 /**
  * The serial numbers in a file of certificate revocation lists. As in etcd, a certificate

@@ -17,10 +17,10 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
 import dev.kvserver.server.failure.TlsException;
+import dev.kvserver.server.internal.shared.crypto.CertificateNames;
+import dev.kvserver.server.internal.shared.crypto.CipherSuites;
+import dev.kvserver.server.internal.shared.crypto.KeyChecks;
 import dev.kvserver.server.internal.shared.tls.PemFiles;
-import dev.kvserver.server.internal.support.crypto.CertificateNames;
-import dev.kvserver.server.internal.support.crypto.CipherSuites;
-import dev.kvserver.server.internal.support.crypto.KeyChecks;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsOptions;

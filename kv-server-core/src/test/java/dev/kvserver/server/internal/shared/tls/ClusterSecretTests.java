@@ -9,8 +9,8 @@ import java.util.List;
 import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
 
-import dev.kvserver.server.internal.support.crypto.CertificateNames;
-import dev.kvserver.server.internal.support.crypto.PemKeys;
+import dev.kvserver.server.internal.shared.crypto.CertificateNames;
+import dev.kvserver.server.internal.shared.crypto.PemKeys;
 import org.junit.jupiter.api.Test;
 
 import static java.util.Objects.requireNonNull;

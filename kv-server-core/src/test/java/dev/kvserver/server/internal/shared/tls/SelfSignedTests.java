@@ -14,7 +14,7 @@ import java.util.Set;
 import javax.net.ssl.X509KeyManager;
 
 import dev.kvserver.server.failure.TlsException;
-import dev.kvserver.server.internal.support.crypto.CertificateNames;
+import dev.kvserver.server.internal.shared.crypto.CertificateNames;
 import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.testing.Certificates;
 import io.netty.pkitesting.X509Bundle;

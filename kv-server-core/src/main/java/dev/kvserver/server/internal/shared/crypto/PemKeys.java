@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.support.crypto;
+package dev.kvserver.server.internal.shared.crypto;
 
 import dev.kvserver.api.internal.SavedText;
 import java.io.ByteArrayInputStream;

@@ -6,6 +6,6 @@
  * Internal: may change in every release.
  */
 @NullMarked
-package dev.kvserver.server.internal.support.crypto;
+package dev.kvserver.server.internal.shared.crypto;
 
 import org.jspecify.annotations.NullMarked;

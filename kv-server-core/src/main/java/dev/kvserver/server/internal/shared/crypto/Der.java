@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.support.crypto;
+package dev.kvserver.server.internal.shared.crypto;
 
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
