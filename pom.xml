@@ -655,6 +655,37 @@
 				<groups/>
 				<skipITs>true</skipITs>
 			</properties>
+			<build>
+				<plugins>
+					<plugin>
+						<groupId>org.apache.maven.plugins</groupId>
+						<artifactId>maven-antrun-plugin</artifactId>
+						<executions>
+							<execution>
+								<id>named-tests-exist</id>
+								<inherited>false</inherited>
+								<phase>validate</phase>
+								<goals>
+									<goal>run</goal>
+								</goals>
+								<configuration>
+									<target>
+										<java sourcefile="${project.basedir}/tests/kv-lint/src/main/java/dev/kvserver/tidy/NamedTestsCheck.java" fork="true" resultproperty="named-tests.status" errorproperty="named-tests.error">
+											<arg value="${test}"/>
+											<arg value="${session.projects}"/>
+										</java>
+										<fail message="${named-tests.error}">
+											<condition>
+												<isfailure code="${named-tests.status}"/>
+											</condition>
+										</fail>
+									</target>
+								</configuration>
+							</execution>
+						</executions>
+					</plugin>
+				</plugins>
+			</build>
 		</profile>
 		<profile>
 			<!-- Error Prone with NullAway. It triples the time of the compiler. -->
