@@ -135,6 +135,15 @@
 	</dependencies>
 
 	<build>
+		<resources>
+			<resource>
+				<directory>src/main/resources</directory>
+			</resource>
+			<resource>
+				<!-- As resources, the libraries return after an IDE has emptied the directory of the classes. -->
+				<directory>${project.build.directory}/libraries</directory>
+			</resource>
+		</resources>
 		<plugins>
 			<plugin>
 				<groupId>org.codehaus.mojo</groupId>
@@ -168,7 +177,7 @@
 						<configuration>
 							<includeArtifactIds>jraft-core,asm,commons-lang3,disruptor,jctools-core,metrics-core</includeArtifactIds>
 							<includes>com/**,org/**,raft.desc,META-INF/services/*ServiceFactory</includes>
-							<outputDirectory>${project.build.outputDirectory}</outputDirectory>
+							<outputDirectory>${project.build.directory}/libraries</outputDirectory>
 						</configuration>
 					</execution>
 				</executions>
