@@ -2,7 +2,11 @@ package dev.kvserver.server.options;
 
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 import dev.kvserver.api.KvOptions;
 
@@ -59,6 +63,15 @@ public final class KeepaliveOptions extends KvOptions<KeepaliveOptions.Builder> 
 	 */
 	public Duration timeout() {
 		return this.values.timeout;
+	}
+
+	/** Returns all settings for a report, each under the name of its accessor. */
+	public Map<String, Object> toMap() {
+		Map<String, Object> settings = new LinkedHashMap<>();
+		for (Iterator<?> all = namesAndValues().iterator(); all.hasNext();) {
+			settings.put((String) all.next(), all.next());
+		}
+		return Collections.unmodifiableMap(settings);
 	}
 
 	@Override

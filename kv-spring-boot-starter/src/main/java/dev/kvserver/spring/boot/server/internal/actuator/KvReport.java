@@ -1,9 +1,9 @@
 package dev.kvserver.spring.boot.server.internal.actuator;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 import dev.kvserver.api.internal.Text;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
@@ -14,7 +14,6 @@ import dev.kvserver.server.internal.shared.report.KvBuild;
 import dev.kvserver.server.internal.shared.report.KvFormatStatus;
 import dev.kvserver.server.internal.shared.report.KvMemoryStatus;
 import dev.kvserver.server.internal.shared.report.SlowWatcher;
-import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.report.KvBackupStatus;
@@ -54,7 +53,7 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 		List<MemberRow> members, List<Alarm> alarms, int leases, Watches watches, Space space, KvMemoryStatus memory,
 		@Nullable KvBackupStatus backup, @Nullable CoordinationReport coordination,
 		List<KvConfigRefusal> refusedConfiguration, List<Address> addresses, List<String> interceptors, Store store,
-		Keepalive keepalive) {
+		Map<String, Object> keepalive) {
 
 	static KvReport of(KvServerStatus status, KvServerHealth health, @Nullable KvClusterStatus cluster,
 			List<SlowWatcher> slowest, KvServer server, Application application) {
@@ -64,7 +63,7 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 				status.alarms().stream().map(Alarm::of).toList(), status.leases(), Watches.of(status, slowest),
 				Space.of(status.space()), ServerInternals.of(server).memory(), server.backupStatus(),
 				application.coordination(), application.refusals(), application.addresses(), application.interceptors(),
-				Store.of(server.options().store()), Keepalive.of(server.options().port().keepalive()));
+				Store.of(server.options().store()), server.options().port().keepalive().toMap());
 	}
 
 	/** Returns the report of an instance that has no data, or cannot read it. */
@@ -81,7 +80,7 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 				members.stream().map((member) -> MemberRow.of(member, leaderId, formats)).toList(), List.of(), 0,
 				new Watches(0, 0, 0, 0, List.of()), new Space(0, 0, null), ServerInternals.of(server).memory(), null,
 				application.coordination(), application.refusals(), application.addresses(), application.interceptors(),
-				Store.of(server.options().store()), Keepalive.of(server.options().port().keepalive()));
+				Store.of(server.options().store()), server.options().port().keepalive().toMap());
 	}
 
 	private static @Nullable String hex(long id) {
@@ -125,15 +124,6 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 			Path data = options.dataDirectory();
 			return (data != null) ? new Store("rocksdb", data.toAbsolutePath().toString(), null)
 					: new Store("memory", null, null);
-		}
-
-	}
-
-	/** The values of {@link KeepaliveOptions}, in a form that can be written as JSON. */
-	public record Keepalive(Duration permitTime, boolean permitWithoutCalls, Duration time, Duration timeout) {
-
-		static Keepalive of(KeepaliveOptions options) {
-			return new Keepalive(options.permitTime(), options.permitWithoutCalls(), options.time(), options.timeout());
 		}
 
 	}

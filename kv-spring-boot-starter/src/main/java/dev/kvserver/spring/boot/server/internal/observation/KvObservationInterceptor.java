@@ -33,7 +33,7 @@ public final class KvObservationInterceptor
 	private static final KvServerObservationConvention DEFAULT = new DefaultKvServerObservationConvention();
 
 	/** Methods that only respond once their log entry is durable. */
-	private static final Set<String> LOGGED = Set.of(KVGrpc.getPutMethod().getFullMethodName(),
+	static final Set<String> LOGGED = Set.of(KVGrpc.getPutMethod().getFullMethodName(),
 			KVGrpc.getDeleteRangeMethod().getFullMethodName(), KVGrpc.getTxnMethod().getFullMethodName(),
 			KVGrpc.getCompactMethod().getFullMethodName(), LeaseGrpc.getLeaseGrantMethod().getFullMethodName(),
 			LeaseGrpc.getLeaseRevokeMethod().getFullMethodName());

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.format.Build;
@@ -75,8 +76,8 @@ class KvServerEndpointAutoConfigurationTests {
 			.run((context) -> {
 				KvReport report = context.getBean(KvServerEndpoint.class).kv();
 				assertThat(report.store()).isEqualTo(new KvReport.Store("rocksdb", directory.toString(), null));
-				assertThat(report.keepalive()).isEqualTo(new KvReport.Keepalive(Duration.ofSeconds(5), true,
-						Duration.ofMinutes(7), Duration.ofSeconds(20)));
+				assertThat(report.keepalive()).isEqualTo(Map.of("permitTime", Duration.ofSeconds(5),
+						"permitWithoutCalls", true, "time", Duration.ofMinutes(7), "timeout", Duration.ofSeconds(20)));
 			});
 	}
 
