@@ -42,8 +42,6 @@ public final class IsolationDefaults {
 
 	private static final String IN_PROCESS_NAME = "kv.server.in-process.name";
 
-	private static final String CONTINUE_REVISIONS = "kv.server.store.continue-revisions";
-
 	private static final String TYPE = "kv.server.store.type";
 
 	/** The data is in memory, and has no backups. */
@@ -86,7 +84,6 @@ public final class IsolationDefaults {
 		properties.putAll(STORE);
 		properties.putAll(CLUSTER);
 		properties.putAll(CLIENT);
-		properties.put(CONTINUE_REVISIONS, "false");
 		return Map.copyOf(properties);
 	}
 
@@ -122,9 +119,6 @@ public final class IsolationDefaults {
 		if (keepsDatabase && "jdbc".equalsIgnoreCase(environment.getProperty(TYPE, "jdbc"))) {
 			properties.remove(TYPE);
 			isolation.remove(TYPE);
-		}
-		if (environment.containsProperty(CONTINUE_REVISIONS)) {
-			properties.remove(CONTINUE_REVISIONS);
 		}
 		keepLogin(environment, properties);
 		replaceMissingSecrets(environment, properties);

@@ -53,7 +53,7 @@ public final class TestClusterAutoConfiguration {
 					.declaration((declared != null) ? declared.withUser(USER, application) : null)
 					.build(),
 				memoryBytes(environment),
-				environment.getProperty(TestKvProperties.CONTINUE_REVISIONS, Boolean.class, false));
+				environment.getProperty("kv.server.store.continue-revisions", Boolean.class, true));
 		cluster.setApplication(TestApplication.of(beans));
 		return cluster;
 	}

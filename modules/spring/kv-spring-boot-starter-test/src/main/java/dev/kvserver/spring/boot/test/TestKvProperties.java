@@ -36,8 +36,6 @@ final class TestKvProperties implements ApplicationContextInitializer<Configurab
 
 	static final String REPLACE = IsolationDefaults.REPLACE;
 
-	static final String CONTINUE_REVISIONS = "kv.server.store.continue-revisions";
-
 	private static final String RETENTION = "kv.server.compaction.retention";
 
 	private static final String NAME = "kvTest";
@@ -77,7 +75,6 @@ final class TestKvProperties implements ApplicationContextInitializer<Configurab
 		}
 		Map<String, Object> properties = new LinkedHashMap<>(IsolationDefaults.PROPERTIES);
 		IsolationDefaults.keepLogin(environment, properties);
-		properties.put(CONTINUE_REVISIONS, environment.getProperty(CONTINUE_REVISIONS, "false"));
 		// Must be unique in the JVM, which can have contexts of several tests.
 		properties.put("kv.server.in-process.name", "kv-test-" + UUID.randomUUID());
 		properties.put("kv.server.listen.enabled", transport != Transport.IN_PROCESS);

@@ -17,7 +17,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-@SpringBootTest(properties = "kv.server.store.continue-revisions=true")
+@SpringBootTest
 @AutoConfigureTestKv(members = 3)
 @Tag("integration")
 class AutoConfigureTestKvMembersTests {
@@ -46,7 +46,7 @@ class AutoConfigureTestKvMembersTests {
 	}
 
 	@Test
-	void revisionsComeFromTheClockAsConfigured() {
+	void revisionsComeFromTheClock() {
 		assertThat(this.client.put("written", "1")).isGreaterThan(Integer.MAX_VALUE);
 	}
 
