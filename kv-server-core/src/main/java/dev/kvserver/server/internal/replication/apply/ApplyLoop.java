@@ -153,7 +153,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 		if (batch != null) {
 			apply(batch);
 		}
-		if (this.pacer.isStepDue()) {
+		if (this.pacer.prepareStep()) {
 			compactSome();
 			this.pacer.pause();
 			return 1;

@@ -175,9 +175,12 @@ public final class CompactionPacer implements Agent {
 		}
 	}
 
-	/** Whether a step is due between two batches. */
-	boolean isStepDue() {
-		return !isHeld() && (expedite() || (this.store.isCompacting() && remainingPauseNanos() == 0));
+	/**
+	 * Holds or expedites the removal as needed, and returns whether a step is due between
+	 * two batches.
+	 */
+	boolean prepareStep() {
+		return !holdForArchive() && (expedite() || (this.store.isCompacting() && remainingPauseNanos() == 0));
 	}
 
 	/** Begins the pause after such a step. */
@@ -187,7 +190,7 @@ public final class CompactionPacer implements Agent {
 
 	/** Returns how long the apply thread may rest before it asks for a step again. */
 	long nanosUntilStep() {
-		if (isHeld()) {
+		if (holdForArchive()) {
 			return CHECK_NANOS;
 		}
 		return this.store.isCompacting() ? Math.max(1, remainingPauseNanos()) : Long.MAX_VALUE;
@@ -199,7 +202,7 @@ public final class CompactionPacer implements Agent {
 
 	/** Counts applied changes, which make steps due that do not pause. */
 	void applied(int changes) {
-		boolean held = isHeld();
+		boolean held = holdForArchive();
 		boolean urgent = !held && expedite();
 		if (held || !this.store.isCompacting()) {
 			this.dueRemovals = 0;
@@ -210,7 +213,7 @@ public final class CompactionPacer implements Agent {
 
 	/** Whether the applied changes have made a further step due. */
 	boolean takeDueStep() {
-		if (this.dueRemovals < this.store.removalsPerStep() || !this.store.isCompacting() || isHeld()) {
+		if (this.dueRemovals < this.store.removalsPerStep() || !this.store.isCompacting() || holdForArchive()) {
 			return false;
 		}
 		this.dueRemovals -= this.store.removalsPerStep();
@@ -234,11 +237,14 @@ public final class CompactionPacer implements Agent {
 
 	/** Whether the removal has waited for the backups for longer than a caller should. */
 	boolean isOverdue() {
-		return isHeld() && !awaitsArchive();
+		return holdForArchive() && !awaitsArchive();
 	}
 
-	/** Whether the removal has to wait for the backups. */
-	private boolean isHeld() {
+	/**
+	 * Returns whether the removal has to wait for the backups, and notes when that wait
+	 * began.
+	 */
+	private boolean holdForArchive() {
 		long revision = this.store.removingRevision();
 		if (this.archive == null || !this.archive.needs(revision) || isExhausted()) {
 			return false;
