@@ -17,9 +17,13 @@ import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvOutageException;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.PredecessorWait;
+import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.FirstChanges;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.RevocationCheck;
@@ -405,6 +409,35 @@ abstract class SharedStoreContract extends OnDatabase {
 			assertThat(FirstChanges.from(each, 1)).isEqualTo("first");
 			assertThat(FirstChanges.from(each, first + 1)).isEqualTo("second");
 		});
+	}
+
+	/** etcd's STM reads in this way, on any of its endpoints. */
+	@Test
+	void serializableReadWaitsForARevisionFromAnotherInstance() {
+		KvServer writer = startInstance();
+		KvServer reader = startInstance();
+		RangeRequest.Builder range = RangeRequest.newBuilder().setKey(Keys.of("key")).setSerializable(true);
+		for (int i = 0; i < 10; i++) {
+			range.setRevision(put(writer, "key", "range"));
+			assertThat(join(reader.store().range(range.build())).getKvs(0).getModRevision())
+				.isEqualTo(range.getRevision());
+			range.setRevision(put(writer, "key", "transaction"));
+			TxnRequest txn = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestRange(range)).build();
+			assertThat(join(reader.store().txn(txn)).getResponses(0).getResponseRange().getKvs(0).getModRevision())
+				.isEqualTo(range.getRevision());
+		}
+	}
+
+	@Test
+	void compactionCountsBackOverTheSkipOfAnotherInstance() {
+		KvServer running = startContinuing();
+		long first = put(running, "key", "first");
+		put(running, "key", "second");
+		long third = put(startContinuing(), "key", "third");
+
+		join(running.store().compact(CompactionRequest.newBuilder().setRevision(third - 3).build()));
+
+		assertThat(running.status().compactRevision()).isEqualTo(first);
 	}
 
 	private KvServer startContinuing() {

@@ -40,6 +40,19 @@ public final class TxnReader {
 		return allRanges(request.getSuccessList(), true) && allRanges(request.getFailureList(), true);
 	}
 
+	/** Returns the highest revision that a read-only transaction names, 0 for none. */
+	public static long highestRevision(TxnRequest request) {
+		return Math.max(highestRevision(request.getSuccessList()), highestRevision(request.getFailureList()));
+	}
+
+	private static long highestRevision(List<RequestOp> ops) {
+		long highest = 0;
+		for (int i = 0; i < ops.size(); i++) {
+			highest = Math.max(highest, ops.get(i).getRequestRange().getRevision());
+		}
+		return highest;
+	}
+
 	private static boolean allRanges(List<RequestOp> ops, boolean serializable) {
 		for (int i = 0; i < ops.size(); i++) {
 			RequestOp op = ops.get(i);

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
+import dev.kvserver.proto.etcdserverpb.CompactionResponse;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
@@ -35,6 +36,7 @@ import dev.kvserver.server.internal.store.auth.AuthInfo;
 import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.view.RangeSize;
+import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import dev.kvserver.server.internal.store.mvcc.view.TxnRead;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.memory.MemoryShortageException;
@@ -182,13 +184,21 @@ public final class KvRequests {
 						() -> this.authorizer.checkRead(this.credentials, request), (user) -> this.barrier.awaitDurable(
 								RequestStep.afterBarrier(completion, () -> read(request, begin, completion))));
 			}
-			else if (request.getSerializable()) {
+			else if (request.getSerializable() && hasReached(request.getRevision())) {
 				read(request, begin, completion);
 			}
 			else {
 				this.barrier.await(RequestStep.afterBarrier(completion, () -> read(request, begin, completion)));
 			}
 		});
+	}
+
+	/**
+	 * Whether this member has applied a revision. If not, a client may still have got it
+	 * from another member, so only the read barrier can tell that it is in the future.
+	 */
+	private boolean hasReached(long revision) {
+		return revision <= this.store.view().revision();
 	}
 
 	private void read(RangeRequest request, long begin, Completion completion) {
@@ -324,7 +334,7 @@ public final class KvRequests {
 				return;
 			}
 			this.checks.check(entry);
-			if (TxnReader.isSerializable(request)) {
+			if (TxnReader.isSerializable(request) && hasReached(TxnReader.highestRevision(request))) {
 				read(request, Histogram.begin(), completion);
 			}
 			else {
@@ -382,19 +392,42 @@ public final class KvRequests {
 	}
 
 	/**
-	 * Compacts the history.
+	 * Compacts the history. A revision that was skipped counts back from the end of its
+	 * skip, since maintenance scripts subtract from the current revision.
 	 * @param request the request
 	 * @param completion receives a {@code CompactionResponse}
 	 */
 	public void compact(CompactionRequest request, Completion completion) {
 		RequestStep.now(completion, () -> {
 			this.authorizer.checkAdmin(this.credentials);
-			// Record the revision before proposing, since watchers can be canceled before
-			// the completion is called.
-			this.requestedCompactRevision.set(request.getRevision());
-			this.authorizer.propose(this.proposer, this.credentials,
-					InternalRaftRequest.newBuilder().setCompaction(request), completion);
+			if (hasReached(request.getRevision())) {
+				proposeCompaction(request, completion);
+			}
+			else {
+				this.barrier
+					.await(RequestStep.afterLoggedRead(completion, () -> proposeCompaction(request, completion)));
+			}
 		});
+	}
+
+	/**
+	 * Takes skipped revisions into account here, since applying the entry has to give the
+	 * same result in each release.
+	 */
+	private void proposeCompaction(CompactionRequest request, Completion completion) {
+		StoreView view = this.store.view();
+		long revision = view.skipped().countedBack(request.getRevision());
+		if (view.skipped().beganEmpty() && request.getRevision() >= 0 && revision <= view.compactRevision()) {
+			// There is nothing to remove, and to clients, this store was never compacted.
+			this.barrier.requireOpen();
+			completion.done(CompactionResponse.newBuilder().setHeader(this.headers.current()).build());
+			return;
+		}
+		// Record the revision before proposing, since watchers can be canceled before the
+		// completion is called.
+		this.requestedCompactRevision.set(revision);
+		this.authorizer.propose(this.proposer, this.credentials,
+				InternalRaftRequest.newBuilder().setCompaction(request.toBuilder().setRevision(revision)), completion);
 	}
 
 	/**

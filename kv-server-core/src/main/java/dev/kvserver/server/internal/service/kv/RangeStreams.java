@@ -97,7 +97,8 @@ public final class RangeStreams {
 		observer.setOnReadyHandler(stream::onReady);
 		observer.setOnCancelHandler(stream::onCancel);
 		observer.setOnCloseHandler(stream::onClose);
-		if (request.getSerializable()) {
+		// A client may know a revision from a member that is further ahead.
+		if (request.getSerializable() && request.getRevision() <= this.store.view().revision()) {
 			stream.ready();
 		}
 		else {

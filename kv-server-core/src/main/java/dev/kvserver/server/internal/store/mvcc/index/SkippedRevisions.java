@@ -56,19 +56,32 @@ public record SkippedRevisions(List<Skip> skips) {
 	 * counts as a compaction, but has removed nothing that a watcher could miss.
 	 */
 	public long firstToWatch(long startRevision) {
-		boolean beganEmpty = !this.skips.isEmpty() && this.skips.getFirst().last() == 1;
-		return (beganEmpty && startRevision <= 2) ? this.skips.getFirst().next() : startRevision;
+		return (beganEmpty() && startRevision <= 2) ? this.skips.getFirst().next() : startRevision;
 	}
 
-	/** Goes back from the current revision, and counts each skip as one step. */
-	public long before(long current, long steps) {
-		long revision = current - steps;
+	/** Whether the only compaction so far is the skip of the empty store. */
+	public boolean beganEmpty() {
+		return !this.skips.isEmpty() && this.skips.getFirst().last() == 1;
+	}
+
+	/** Goes back from a revision that the store has, and counts each skip as one step. */
+	public long before(long from, long steps) {
+		long revision = from - steps;
 		for (Skip skip : this.skips.reversed()) {
-			if (revision < skip.next()) {
+			if (revision < skip.next() && skip.next() <= from) {
 				revision -= skip.next() - skip.last() - 1;
 			}
 		}
 		return revision;
+	}
+
+	/**
+	 * Returns the revision that a client means if it has subtracted from a later one. A
+	 * revision that was skipped counts back from the end of its skip.
+	 */
+	public long countedBack(long revision) {
+		long end = ceiling(revision);
+		return before(end, end - revision);
 	}
 
 	/** Counts the revisions after one, up to another, without those that were skipped. */
