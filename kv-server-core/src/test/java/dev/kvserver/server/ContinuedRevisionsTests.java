@@ -133,6 +133,76 @@ class ContinuedRevisionsTests {
 		}
 	}
 
+	@Test
+	void storeKeepsItsSmallRevisionsWithAWarningUntilItIsToldOtherwise() {
+		long first = write(options("data").continueRevisions(false));
+		try (Logged logged = new Logged("dev.kvserver.server.internal.engine.StartCheck")) {
+			assertThat(write(options("data").keepSmallRevisions(true))).isEqualTo(first + 1);
+			assertThat(write(options("data").keepSmallRevisions(true))).isEqualTo(first + 2);
+			assertThat(logged.lines()).hasSize(2).allMatch((line) -> line.contains("fencing tokens can repeat"));
+			logged.clear();
+
+			assertThat(write(options("data").continueRevisions(false))).isEqualTo(first + 3);
+			long skipped = write(options("data"));
+			assertThat(skipped).isGreaterThan(Integer.MAX_VALUE);
+			assertThat(write(options("data").keepSmallRevisions(true))).isGreaterThan(skipped + 1);
+			assertThat(write(options("new").keepSmallRevisions(true))).isGreaterThan(skipped);
+			assertThat(logged.lines()).isEmpty();
+		}
+	}
+
+	@Test
+	void compactionAtASkippedRevisionCountsBackFromTheEndOfTheSkip() {
+		long last;
+		try (KvServer server = KvServer.open(options("data").build())) {
+			last = putNumbers(server, 30);
+		}
+		try (KvServer server = KvServer.open(options("data").build())) {
+			compact(server, putNumbers(server, 1) - 20);
+
+			// The put and the skip are two of the twenty steps.
+			assertThat(server.status().compactRevision()).isEqualTo(last - 18);
+			assertThat(FirstChanges.from(server, last - 5)).isEqualTo("25");
+		}
+	}
+
+	@Test
+	void compactionCountsBackOverEarlierSkipsOnly() {
+		long first = write(options("data"), "first");
+		write(options("data"), "second");
+		long third = write(options("data"), "third");
+		try (KvServer server = KvServer.open(options("data").build())) {
+			compact(server, third - 4);
+
+			assertThat(server.status().compactRevision()).isEqualTo(first);
+			assertThatThrownBy(() -> compact(server, third - 5))
+				.hasMessage(EtcdError.COMPACTED.exception().getMessage());
+		}
+	}
+
+	@Test
+	void compactionOfANewStoreUpToItsFirstRevisionRemovesNothing() {
+		try (KvServer server = KvServer.open(options("data").build())) {
+			compact(server, server.status().revision());
+			compact(server, putNumbers(server, 3) - 20);
+		}
+		try (KvServer server = KvServer.open(options("data").build())) {
+			compact(server, server.status().revision() - 20);
+
+			assertThat(FirstChanges.from(server, 1)).isEqualTo("1");
+			assertThatThrownBy(() -> compact(server, server.status().revision() + 1))
+				.hasMessage(EtcdError.FUTURE_REV.exception().getMessage());
+		}
+	}
+
+	/** Writes the numbers from 1 on, and returns the last revision. */
+	private static long putNumbers(KvServer server, int count) {
+		for (int i = 1; i <= count; i++) {
+			server.store().put("key", ByteString.copyFromUtf8(Integer.toString(i)), TIMEOUT);
+		}
+		return server.status().revision();
+	}
+
 	private static String read(KvServer server, long revision) {
 		RangeRequest request = RangeRequest.newBuilder().setKey(KEY).setRevision(revision).build();
 		return KvStore.await(server.store().range(request), TIMEOUT).getKvs(0).getValue().toStringUtf8();

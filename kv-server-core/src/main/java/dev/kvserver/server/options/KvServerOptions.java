@@ -126,6 +126,16 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 	}
 
 	/**
+	 * Whether an existing store whose revisions do not come from the clock keeps them
+	 * when it starts, in spite of {@link #continueRevisions()}. A start that would
+	 * otherwise skip logs a warning instead. New stores and restored snapshots still
+	 * continue at the clock. The default is {@code false}.
+	 */
+	public boolean keepSmallRevisions() {
+		return this.values.keepSmallRevisions;
+	}
+
+	/**
 	 * When the write-ahead log is synced to the disk. By default, it is synced for each
 	 * write.
 	 */
@@ -305,15 +315,16 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 	protected List<?> namesAndValues() {
 		return Arrays.asList("name", name(), "version", version(), "cluster", cluster(), "port", port(),
 				"inProcessName", inProcessName(), "advertisedUrls", advertisedUrls(), "store", store(),
-				"continueRevisions", continueRevisions(), "sync", sync(), "maxLogEntries", maxLogEntries(),
-				"maxLogFiles", maxLogFiles(), "compactionPolicy", compactionPolicy(), "compactionBatchLimit",
-				compactionBatchLimit(), "compactionPause", compactionPause(), "earlyCompaction", earlyCompaction(),
-				"leaseCheckpoint", leaseCheckpoint(), "leaseCheckpointPersist", leaseCheckpointPersist(), "endpoints",
-				endpoints(), "healthService", healthService(), "electionService", electionService(), "lockService",
-				lockService(), "maxTxnOps", maxTxnOps(), "watchProgressNotifyInterval", watchProgressNotifyInterval(),
-				"onFailure", onFailure(), "recoveryTimeout", recoveryTimeout(), "slowApply", slowApply(), "slowCall",
-				slowCall(), "shutdownGrace", shutdownGrace(), "auth", auth(), "clock", clock(), "memoryBytes",
-				memoryBytes(), "maxFormatLevel", maxFormatLevel());
+				"continueRevisions", continueRevisions(), "keepSmallRevisions", keepSmallRevisions(), "sync", sync(),
+				"maxLogEntries", maxLogEntries(), "maxLogFiles", maxLogFiles(), "compactionPolicy", compactionPolicy(),
+				"compactionBatchLimit", compactionBatchLimit(), "compactionPause", compactionPause(), "earlyCompaction",
+				earlyCompaction(), "leaseCheckpoint", leaseCheckpoint(), "leaseCheckpointPersist",
+				leaseCheckpointPersist(), "endpoints", endpoints(), "healthService", healthService(), "electionService",
+				electionService(), "lockService", lockService(), "maxTxnOps", maxTxnOps(),
+				"watchProgressNotifyInterval", watchProgressNotifyInterval(), "onFailure", onFailure(),
+				"recoveryTimeout", recoveryTimeout(), "slowApply", slowApply(), "slowCall", slowCall(), "shutdownGrace",
+				shutdownGrace(), "auth", auth(), "clock", clock(), "memoryBytes", memoryBytes(), "maxFormatLevel",
+				maxFormatLevel());
 	}
 
 	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
@@ -334,6 +345,8 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 		private StoreOptions store = StoreOptions.DEFAULTS;
 
 		private boolean continueRevisions;
+
+		private boolean keepSmallRevisions;
 
 		private SyncPolicy sync = SyncPolicy.ALWAYS;
 
@@ -425,6 +438,12 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 		/** Sets {@link KvServerOptions#continueRevisions()}. */
 		public Builder continueRevisions(boolean value) {
 			this.continueRevisions = value;
+			return this;
+		}
+
+		/** Sets {@link KvServerOptions#keepSmallRevisions()}. */
+		public Builder keepSmallRevisions(boolean value) {
+			this.keepSmallRevisions = value;
 			return this;
 		}
 

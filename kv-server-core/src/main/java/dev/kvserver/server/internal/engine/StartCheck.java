@@ -176,18 +176,27 @@ final class StartCheck implements Agent {
 		EpochHistory own = position.history();
 		StartAdmission admission = StartAdmission.of(own, this.times.lastWrite(),
 				this.forced || position.state().getRecoveryDue(), this.options.store().discardedBranches(), view);
-		return (admission instanceof StartAdmission.Granted && skipsToClock(own, view)) ? StartAdmission.Recovery.SKIP
-				: admission;
+		if (!(admission instanceof StartAdmission.Granted) || !needsSkip(own, view)) {
+			return admission;
+		}
+		if (this.options.keepSmallRevisions() && !own.isEmpty() && !EpochHistory.isFromClock(own.revision())) {
+			logger.warn("The store keeps its small revisions, so fencing tokens can repeat after an earlier copy of "
+					+ "its data is restored. If all clients can handle revisions with 14 digits, set "
+					+ "'kv.server.store.continue-revisions=true'. Otherwise, set it to 'false'");
+			return admission;
+		}
+		return StartAdmission.Recovery.SKIP;
 	}
 
 	/**
 	 * Whether clients may know revisions that this data does not, although nothing shows
 	 * it. A new store may replace any other one. Existing data may be an earlier copy,
-	 * which cannot be told from the latest one without other members, or backups that
-	 * exist and could be read.
+	 * which cannot be told from the latest one without other members or backups. Backups
+	 * that cannot be read now are compared when they return, and a skip would begin a new
+	 * timeline that lacks the revisions of the outage.
 	 */
-	private boolean skipsToClock(EpochHistory own, BackupLocationView view) {
-		boolean compared = !view.owners().isEmpty()
+	private boolean needsSkip(EpochHistory own, BackupLocationView view) {
+		boolean compared = !view.owners().isEmpty() || view.unreachable()
 				|| (this.options.cluster().peers() != null && this.state.membership().members().size() > 1);
 		return this.options.continueRevisions() && (own.isEmpty() || !compared)
 				&& EpochHistory.revisionAt(this.options.clock().now()) > own.revision();

@@ -120,6 +120,7 @@ class PropertiesPageTests {
 			kv.server.memory
 			kv.server.name
 			kv.server.store.block-cache-size
+			kv.server.store.continue-revisions
 			kv.server.store.data-dir
 			kv.server.store.jdbc.key-quota
 			kv.server.store.jdbc.password

@@ -67,6 +67,9 @@ public record EpochHistory(Epochs epochs) {
 	/** Stores have revisions from this clock, so it must never be set back. */
 	private static final long CLOCK_START_REVISION = 36_000_000_000_000L;
 
+	/** The first revision with 14 digits, which no store reaches by counting writes. */
+	private static final long MIN_CLOCK_REVISION = 10_000_000_000_000L;
+
 	/**
 	 * Reads the result of {@link #encode()}.
 	 * @throws IllegalArgumentException if the text is something else
@@ -90,6 +93,11 @@ public record EpochHistory(Epochs epochs) {
 	public static long safeRevision(long known, Instant now) {
 		long clock = revisionAt(now);
 		return (clock > known) ? clock : known + REVISION_MARGIN;
+	}
+
+	/** Whether a store with this revision has ever taken one from the clock. */
+	public static boolean isFromClock(long revision) {
+		return revision >= MIN_CLOCK_REVISION;
 	}
 
 	/** Returns the revision that stands for a time. */

@@ -254,6 +254,7 @@ public class KvServerProperties implements KvPropertyGroup {
 		server.auth(this.auth.options())
 			.sync(this.store.syncPolicy())
 			.continueRevisions(this.store.isContinueRevisions())
+			.keepSmallRevisions(this.store.keepsSmallRevisions())
 			.onFailure(this.onFailure)
 			.electionService(this.election.enabled)
 			.lockService(this.lock.enabled);

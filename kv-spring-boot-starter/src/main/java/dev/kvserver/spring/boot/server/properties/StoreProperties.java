@@ -79,9 +79,10 @@ public class StoreProperties {
 	/**
 	 * Whether the store takes its revision from the clock, so that fencing tokens never
 	 * repeat and watchers notice if it was replaced or restored. If disabled, revisions
-	 * begin at 1 and have no gaps, as in etcd. Disabled in tests unless it is set.
+	 * begin at 1 and have no gaps, as in etcd. When not set, it is enabled, but an
+	 * existing store keeps its small revisions.
 	 */
-	private boolean continueRevisions = true;
+	private @Nullable Boolean continueRevisions;
 
 	/**
 	 * Identifiers of the writes that should be discarded when two copies of the store
@@ -176,7 +177,11 @@ public class StoreProperties {
 	}
 
 	public boolean isContinueRevisions() {
-		return this.continueRevisions;
+		return this.continueRevisions == null || this.continueRevisions;
+	}
+
+	boolean keepsSmallRevisions() {
+		return this.continueRevisions == null;
 	}
 
 	public void setContinueRevisions(boolean continueRevisions) {
@@ -266,8 +271,7 @@ public class StoreProperties {
 					(options, path) -> options.copyDirectory(PathProperty.parse(path)))
 			.set("jdbc.key-quota", (database != null) ? this.jdbc.getKeyQuota() : null,
 					(options, size) -> options.keyQuotaBytes(size.toBytes()))
-			.set("restore-from", this.restoreFrom,
-					(options, path) -> options.restore(RestoreOptions.of(PathProperty.parse(path))))
+			.set("restore-from", this.restoreFrom, StoreProperties::restore)
 			.set("restore-bump-revision", this.restoreBumpRevision, this::bumpRevision)
 			.get()
 			.build();
@@ -278,6 +282,12 @@ public class StoreProperties {
 				"It must be at least 64KB, or 1MB in a database. A number without a unit means bytes, "
 						+ "so add one, as in '100MB'");
 		return options.quotaBytes(size.toBytes());
+	}
+
+	private static StoreOptions.Builder restore(StoreOptions.Builder options, String path) {
+		Assert.isTrue(options.build().isDurable(), "A snapshot cannot be restored into a store in memory. "
+				+ "Set 'kv.server.store.data-dir', or remove 'kv.server.store.restore-from'");
+		return options.restore(RestoreOptions.of(PathProperty.parse(path)));
 	}
 
 	private StoreOptions.Builder bumpRevision(StoreOptions.Builder options, long amount) {

@@ -56,10 +56,17 @@ final class DatabaseLogProvider implements LogProvider {
 	DatabaseLogProvider(JdbcDatabase database, DatabaseMetrics metrics, KvServerOptions options) {
 		this.database = database;
 		this.metrics = metrics;
-		// A store that is ahead of the clock could not be continued by a later one.
 		this.losses = options.continueRevisions()
-				? new LossCheck(metrics.losses(), (known) -> EpochHistory.safeRevision(known, options.clock().now()))
+				? new LossCheck(metrics.losses(), (known) -> revisionAfterLoss(known, options))
 				: new LossCheck(metrics.losses());
+	}
+
+	private static long revisionAfterLoss(long known, KvServerOptions options) {
+		if (options.keepSmallRevisions() && !EpochHistory.isFromClock(known)) {
+			return known + EpochHistory.REVISION_MARGIN;
+		}
+		// A store that is ahead of the clock could not be continued by a later one.
+		return EpochHistory.safeRevision(known, options.clock().now());
 	}
 
 	@Override

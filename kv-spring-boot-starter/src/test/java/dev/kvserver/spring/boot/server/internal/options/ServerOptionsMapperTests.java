@@ -180,6 +180,7 @@ class ServerOptionsMapperTests {
 				new Case("store.restore-from", "f", RestoreOptions.of(Path.of("f")),
 						(options) -> options.store().restore(), Map.of("store.data-dir", "d")),
 				new Case("store.continue-revisions", "false", false, KvServerOptions::continueRevisions),
+				new Case("store.continue-revisions", "true", false, KvServerOptions::keepSmallRevisions),
 				new Case("store.restore-bump-revision", "9",
 						RestoreOptions.builder(Path.of("f")).bumpRevision(9).build(),
 						(options) -> options.store().restore(),
@@ -219,7 +220,7 @@ class ServerOptionsMapperTests {
 	@Test
 	void defaultsOfThePropertiesAreThoseOfTheOptions() {
 		assertThat(options(Map.of("compaction.retention", "0", "lease.checkpoint", "false")))
-			.isEqualTo(KvServerOptions.builder().continueRevisions(true).build());
+			.isEqualTo(KvServerOptions.builder().continueRevisions(true).keepSmallRevisions(true).build());
 	}
 
 	@Test
@@ -264,6 +265,14 @@ class ServerOptionsMapperTests {
 				assertThat(ex.getName()).isEqualTo(fullName(property));
 				assertThat(ex.getReason()).isNotBlank().endsWith(".");
 			});
+	}
+
+	@Test
+	void restoreWithoutADirectoryNamesTheMissingProperty() {
+		assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
+			.isThrownBy(() -> options(Map.of("store.restore-from", "f")))
+			.withMessageContaining("Set 'kv.server.store.data-dir'")
+			.withMessageNotContaining("RestoreOptions");
 	}
 
 	@Test
