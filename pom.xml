@@ -658,28 +658,24 @@
 			<build>
 				<plugins>
 					<plugin>
-						<groupId>org.apache.maven.plugins</groupId>
-						<artifactId>maven-antrun-plugin</artifactId>
+						<groupId>org.codehaus.mojo</groupId>
+						<artifactId>exec-maven-plugin</artifactId>
+						<version>3.8.1</version>
 						<executions>
 							<execution>
 								<id>named-tests-exist</id>
 								<inherited>false</inherited>
 								<phase>validate</phase>
 								<goals>
-									<goal>run</goal>
+									<goal>exec</goal>
 								</goals>
 								<configuration>
-									<target>
-										<java sourcefile="${project.basedir}/tests/kv-lint/src/main/java/dev/kvserver/tidy/NamedTestsCheck.java" fork="true" resultproperty="named-tests.status" errorproperty="named-tests.error">
-											<arg value="${test}"/>
-											<arg value="${session.projects}"/>
-										</java>
-										<fail message="${named-tests.error}">
-											<condition>
-												<isfailure code="${named-tests.status}"/>
-											</condition>
-										</fail>
-									</target>
+									<executable>${java.home}/bin/java</executable>
+									<arguments>
+										<argument>tests/kv-lint/src/main/java/dev/kvserver/tidy/NamedTestsCheck.java</argument>
+										<argument>${test}</argument>
+										<argument>projects=${session.projects}</argument>
+									</arguments>
 								</configuration>
 							</execution>
 						</executions>
