@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 import com.google.common.util.concurrent.Futures;
@@ -17,6 +18,7 @@ import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.SnapshotRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
@@ -38,6 +40,7 @@ import dev.kvserver.testing.Waiting;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
@@ -55,6 +58,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.pkitesting.X509Bundle;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,6 +81,8 @@ class OtherServerTests {
 	private final Deque<Runnable> closers = new ArrayDeque<>();
 
 	private final List<ServerInterceptor> interceptors = new ArrayList<>();
+
+	private final List<Thread> rangeSenders = new CopyOnWriteArrayList<>();
 
 	@AfterEach
 	void close() {
@@ -114,6 +120,7 @@ class OtherServerTests {
 			.toList()) {
 			assertThat(read.get()).isEqualTo(1_500_000);
 		}
+		assertThat(this.rangeSenders).hasSameSizeAs(clients).noneMatch(FastThreadLocalThread.class::isInstance);
 		for (var stream : clients.stream()
 			.map((client) -> TestCall.open(client.getChannel(), KVGrpc.getRangeStreamMethod(), RANGE))
 			.toList()) {
@@ -289,11 +296,27 @@ class OtherServerTests {
 		Server other = NettyServerBuilder
 			.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), credentials)
 			.directExecutor()
+			.intercept(this::recordRangeSender)
 			.addServices(ServerInternals.of(server).grpcServices(this.interceptors, null, false).definitions())
 			.build()
 			.start();
 		this.closers.push(other::shutdownNow);
 		return other.getPort();
+	}
+
+	private <Q, A> ServerCall.Listener<Q> recordRangeSender(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		return next.startCall(new SimpleForwardingServerCall<>(call) {
+
+			@Override
+			public void sendMessage(A message) {
+				if (message instanceof RangeResponse) {
+					OtherServerTests.this.rangeSenders.add(Thread.currentThread());
+				}
+				super.sendMessage(message);
+			}
+
+		}, headers);
 	}
 
 	private Channel connect(int port, ChannelCredentials credentials) {

@@ -2,7 +2,9 @@ package dev.kvserver.server.internal.engine.serving;
 
 import java.util.concurrent.atomic.AtomicReference;
 
+import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.MessageLite;
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.server.internal.service.rpc.ResponseHolder;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import io.grpc.Context;
@@ -102,7 +104,12 @@ final class ResponseAdmission implements ServerInterceptor {
 				return;
 			}
 			int bytes = size(large);
-			AdmissionQueue.Turn next = ResponseAdmission.this.queue.new Turn(() -> bytes, () -> send(status, trailers));
+			Thread sender = Thread.currentThread();
+			Runnable send = Context.current().wrap(() -> send(status, trailers));
+			// The turn can come on an event loop, which must not encode a large response.
+			AdmissionQueue.Turn next = ResponseAdmission.this.queue.new Turn(() -> bytes,
+					() -> (Thread.currentThread().equals(sender) ? MoreExecutors.directExecutor() : DaemonThreads.ASYNC)
+						.execute(send));
 			this.turn = next;
 			if (!this.ended) {
 				next.begin();

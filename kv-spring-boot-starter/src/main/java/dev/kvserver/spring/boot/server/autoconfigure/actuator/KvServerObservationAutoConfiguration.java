@@ -49,7 +49,7 @@ public final class KvServerObservationAutoConfiguration {
 	@Bean
 	@ConditionalOnKvProperty(name = EtcdServices.EXPOSE)
 	@ConditionalOnClass(name = "io.micrometer.core.instrument.binder.grpc.GrpcServerObservationContext")
-	@ConditionalOnMissingBean(name = "kvGrpcObservationPredicate")
+	@ConditionalOnMissingBean(name = BuiltInInterceptors.OBSERVATION_PREDICATE_BEAN)
 	ObservationPredicate kvGrpcObservationPredicate(BeanFactory beans) {
 		boolean observed = beans.containsBean(BuiltInInterceptors.OBSERVATION_BEAN);
 		return (name, context) -> observed || !(context instanceof GrpcServerObservationContext call

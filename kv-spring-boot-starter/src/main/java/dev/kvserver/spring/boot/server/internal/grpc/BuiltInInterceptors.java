@@ -33,6 +33,11 @@ public final class BuiltInInterceptors {
 	public static final String OBSERVATION_BEAN = "kvObservationInterceptor";
 
 	/**
+	 * The name of the bean that decides whether Spring's server observes etcd's calls.
+	 */
+	public static final String OBSERVATION_PREDICATE_BEAN = "kvGrpcObservationPredicate";
+
+	/**
 	 * The name of the bean that applies the login limit before the global interceptors on
 	 * Spring's gRPC server.
 	 */

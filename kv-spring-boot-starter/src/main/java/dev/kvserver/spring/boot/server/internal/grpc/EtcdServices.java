@@ -210,6 +210,10 @@ public final class EtcdServices extends PhasedLifecycle implements KvGrpcService
 			return find(this.name, EtcdServices.this.withWholeChain.get());
 		}
 
+		InterceptorChain chain() {
+			return EtcdServices.this.chain.get();
+		}
+
 		ServerServiceDefinition bindWithoutGlobalOnes() {
 			return find(this.name, EtcdServices.this.withoutGlobalOnes.get());
 		}

@@ -23,6 +23,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.grpc.server.GlobalServerInterceptor;
+import org.springframework.grpc.server.exception.GrpcExceptionHandlerInterceptor;
 import org.springframework.util.Assert;
 
 import static java.util.Objects.requireNonNull;
@@ -150,6 +151,22 @@ public final class InterceptorBeans implements SmartInitializingSingleton {
 	 */
 	List<ServerInterceptor> global() {
 		return this.global;
+	}
+
+	/**
+	 * Whether the whole chain does the work of a global interceptor anyway, or that
+	 * interceptor ignores etcd's calls.
+	 */
+	boolean addsNothingToChain(ServerInterceptor bean) {
+		if (GrpcLibraries.isSpringsObservation(bean)) {
+			return !this.context.containsBean(BuiltInInterceptors.OBSERVATION_BEAN)
+					&& new DeclaredBeans(factory()).isFromLibrary(BuiltInInterceptors.OBSERVATION_PREDICATE_BEAN);
+		}
+		return isLoginLimit(bean) || bean.getClass() == GrpcExceptionHandlerInterceptor.class;
+	}
+
+	boolean isLoginLimit(ServerInterceptor bean) {
+		return bean.equals(this.all.get(BuiltInInterceptors.LOGIN_LIMIT_BEAN));
 	}
 
 	boolean springObserves() {

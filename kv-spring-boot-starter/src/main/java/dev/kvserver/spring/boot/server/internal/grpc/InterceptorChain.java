@@ -35,9 +35,10 @@ import org.jspecify.annotations.Nullable;
  * The client port, the in-process channels and a server that the application builds from
  * {@code KvGrpcServices} use the {@linkplain #interceptors() whole chain}. The server of
  * {@code net.devh} {@linkplain #interceptors(List) adds its own interceptors} to the
- * second group. Spring's server applies the global interceptors first, starting with the
- * login limit, and then the chain {@linkplain #withoutGlobalOnes() without the global
- * interceptors}. Immutable.
+ * second group. Spring's server uses the whole chain too, unless it has interceptors of
+ * the application ({@link EtcdServiceConfigurer}). It then applies the global
+ * interceptors first, starting with the login limit, and then the chain
+ * {@linkplain #withoutGlobalOnes() without the global interceptors}. Immutable.
  */
 public final class InterceptorChain {
 
@@ -142,6 +143,27 @@ public final class InterceptorChain {
 		return Stream.of(this.observers.values(), notGlobal(), this.limits.values())
 			.flatMap(Collection::stream)
 			.noneMatch(KvServerInterceptor::mayBlock);
+	}
+
+	/** Whether Spring's server has a global interceptor that matters for etcd's calls. */
+	boolean needsGlobalOnes() {
+		return !this.beans.global().stream().allMatch(this.beans::addsNothingToChain);
+	}
+
+	boolean isLoginLimit(ServerInterceptor bean) {
+		return this.beans.isLoginLimit(bean);
+	}
+
+	/**
+	 * Returns the name of one of the application's beans, or {@code null} if it is not in
+	 * the whole chain.
+	 */
+	@Nullable String nameOf(ServerInterceptor bean) {
+		return this.application.keySet()
+			.stream()
+			.filter((name) -> bean.equals(this.application.get(name)))
+			.findFirst()
+			.orElse(null);
 	}
 
 	/** Returns the names of the interceptors, in the order of the whole chain. */

@@ -77,8 +77,11 @@ class ApplicationServerThreadsTests {
 	}
 
 	@Test
-	void onlyEtcdsCallsLeaveTheDefaultExecutor() {
+	void customizerWithoutAnExecutorKeepsThePool() {
+		ServerBuilderCustomizer<NettyServerBuilder> customizer = (builder) -> builder
+			.maxConcurrentCallsPerConnection(9);
 		this.defaults.withBean(BindableService.class, () -> new HealthStatusManager().getHealthService())
+			.withBean(ServerBuilderCustomizer.class, () -> customizer)
 			.run((context) -> {
 				ManagedChannel channel = NettyChannelBuilder
 					.forAddress("127.0.0.1", context.getBean(GrpcServerLifecycle.class).getPort())
@@ -88,9 +91,7 @@ class ApplicationServerThreadsTests {
 					client.get("a");
 					HealthGrpc.newBlockingStub(channel).check(HealthCheckRequest.getDefaultInstance());
 				}
-				assertThat(context.getBean(ResponseThreads.class).names).satisfiesExactly(
-						(get) -> assertThat(get).isEqualTo("kv-grpc"),
-						(check) -> assertThat(check).startsWith("grpc-default-executor"));
+				assertThat(context.getBean(ResponseThreads.class).names).containsExactly("kv-grpc", "kv-grpc");
 			});
 	}
 
