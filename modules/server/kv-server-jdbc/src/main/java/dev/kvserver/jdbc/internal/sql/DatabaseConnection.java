@@ -45,14 +45,14 @@ public final class DatabaseConnection {
 
 	private final Counter statements;
 
+	private final RunningStatement running = new RunningStatement();
+
 	private @Nullable Dialect dialect;
 
 	/** Whether the connections of the data source show rows that are not committed. */
 	private boolean dirtyReads;
 
 	private volatile @Nullable Connection borrowed;
-
-	private volatile @Nullable Statement running;
 
 	private volatile boolean aborted;
 
@@ -121,7 +121,11 @@ public final class DatabaseConnection {
 		Connection connection = requireNonNull(this.borrowed);
 		CompletableFuture<Boolean> done = new CompletableFuture<>();
 		try (PreparedStatement statement = dialect().prepare(connection, withPrefix(before + sql))) {
-			statement.setQueryTimeout(this.timeoutSeconds - 1);
+			long cancelMillis = 1_000L * (this.timeoutSeconds - 1);
+			if (dialect().usesQueryTimeout()) {
+				statement.setQueryTimeout(this.timeoutSeconds - 1);
+				cancelMillis += 250;
+			}
 			for (int i = 0; i < parameters.length; i++) {
 				statement.setObject(i + 1, parameters[i]);
 				if (parameters[i] instanceof byte[] bytes && bytes.length > BUFFERED_BYTES) {
@@ -129,11 +133,7 @@ public final class DatabaseConnection {
 					unlessDone(done, 1_000L * this.timeoutSeconds, () -> abort(connection));
 				}
 			}
-			if (!dialect().timeoutEndsWaitForStandby()) {
-				unlessDone(done, 1_000L * this.timeoutSeconds - 750,
-						() -> DaemonThreads.ASYNC.execute(() -> cancel(statement)));
-			}
-			this.running = statement;
+			this.running.begin(statement, cancelMillis);
 			requireNotAborted();
 			this.statements.increment();
 			executeConfirmed(statement);
@@ -143,7 +143,7 @@ public final class DatabaseConnection {
 			return reader.read(statement);
 		}
 		finally {
-			this.running = null;
+			this.running.end();
 			done.complete(true);
 		}
 	}
@@ -351,22 +351,11 @@ public final class DatabaseConnection {
 	/** Makes the current statement and all later ones fail. Any thread. */
 	public void abort() {
 		this.aborted = true;
-		Statement statement = this.running;
+		Runnable cancellation = this.running.cancellation();
 		DaemonThreads.ASYNC.execute(() -> {
-			cancel(statement);
+			cancellation.run();
 			abort(this.borrowed);
 		});
-	}
-
-	private static void cancel(@Nullable Statement statement) {
-		try {
-			if (statement != null) {
-				statement.cancel();
-			}
-		}
-		catch (SQLException | RuntimeException ex) {
-			// The statement has already ended, or the database cannot be reached.
-		}
 	}
 
 	private static void abort(@Nullable Connection connection) {

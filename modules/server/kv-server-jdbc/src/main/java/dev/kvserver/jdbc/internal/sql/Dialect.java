@@ -61,9 +61,10 @@ enum Dialect {
 			return "(EXTRACT(EPOCH FROM %s - %s) * 1000)::BIGINT".formatted(now(), column);
 		}
 
+		/** The driver would also cancel the statement, but with a timer for each one. */
 		@Override
-		boolean timeoutEndsWaitForStandby() {
-			return true;
+		boolean usesQueryTimeout() {
+			return false;
 		}
 
 		@Override
@@ -130,10 +131,10 @@ enum Dialect {
 			return "TIMESTAMPDIFF(SECOND, %s, %s) * 1000".formatted(column, now());
 		}
 
-		/** The timeout of the MariaDB driver does not. */
+		/** MariaDB enforces that timeout itself, except in a wait for a replica. */
 		@Override
-		boolean timeoutEndsWaitForStandby() {
-			return false;
+		boolean usesQueryTimeout() {
+			return true;
 		}
 
 		@Override
@@ -244,11 +245,8 @@ enum Dialect {
 	/** Returns an expression for the milliseconds since the time in a column. */
 	abstract String millisSince(String column);
 
-	/**
-	 * Whether the driver's query timeout ends a commit that waits for a standby.
-	 * Otherwise, the statement has to be cancelled.
-	 */
-	abstract boolean timeoutEndsWaitForStandby();
+	/** Whether the driver's query timeout applies before a statement is cancelled. */
+	abstract boolean usesQueryTimeout();
 
 	/** Whether the isolation level READ UNCOMMITTED really shows uncommitted rows. */
 	abstract boolean hasDirtyReads();
