@@ -87,7 +87,7 @@ public final class DatabaseConsensus implements Consensus {
 		this.log = log;
 		this.state = new LogState(loaded.header().getCheckpoint());
 		this.leadership = new Leadership(log.memberId(), this.state.term());
-		this.outbox = new ProposalOutbox(parts, log.clock(), REQUEST_TIMEOUT_NANOS, this::wakeUp);
+		this.outbox = new ProposalOutbox(parts, log.clock(), REQUEST_TIMEOUT_NANOS, this::called);
 		this.questions = new LeaseQuestions(parts.state().lessor(), options.clock(), this.leadership);
 		this.follower = new LogFollower(parts, this.state, loaded, this.outbox.pending(), this.questions);
 		DatabaseContact contact = new DatabaseContact(nanoTime());
@@ -152,6 +152,12 @@ public final class DatabaseConsensus implements Consensus {
 		return this.log.clock().nanoTime();
 	}
 
+	private void called() {
+		if (this.loop.called()) {
+			wakeUp();
+		}
+	}
+
 	private void wakeUp() {
 		this.thread.wakeUp();
 	}
@@ -198,7 +204,7 @@ public final class DatabaseConsensus implements Consensus {
 	@Override
 	public void readIndex(ReadBarrier.Reader reader) {
 		this.reads.add(reader, nanoTime());
-		wakeUp();
+		called();
 	}
 
 	@Override

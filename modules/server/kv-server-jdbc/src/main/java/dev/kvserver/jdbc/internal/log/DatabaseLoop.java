@@ -16,7 +16,8 @@ import org.slf4j.Logger;
  * The log thread. Each round is one round trip to the database, which appends all pending
  * proposals as one row, and returns the new rows of all instances. The thread applies
  * them, and then runs the reads that waited before the round. Requests that arrive during
- * a round form the next round, so rows grow with the load.
+ * a round form the next round, so rows grow with the load. That round may wait a moment
+ * for {@link ReturningCallers}.
  * <p>
  * Without calls, the thread polls at the times of its {@link PollSchedule}.
  * <p>
@@ -49,6 +50,8 @@ final class DatabaseLoop implements Agent {
 	private final WaitingReads reads;
 
 	private final PollSchedule polls;
+
+	private final ReturningCallers callers;
 
 	private final FailoverWait failover;
 
@@ -85,12 +88,21 @@ final class DatabaseLoop implements Agent {
 		this.questions = questions;
 		this.reads = reads;
 		this.polls = polls;
+		this.callers = new ReturningCallers(this.appendedNanos);
 		// Renewals were held back too, so all leases have to restart when the wait ends.
 		this.failover = new FailoverWait(follower.log(), () -> follower.restartLeases(0));
 	}
 
 	LogMetrics appends() {
 		return this.appends;
+	}
+
+	/**
+	 * Records a new proposal or read, and returns whether the thread has to be woken up.
+	 * Any thread.
+	 */
+	boolean called() {
+		return this.callers.called(this.clock.nanoTime());
 	}
 
 	String failure() {
@@ -159,7 +171,7 @@ final class DatabaseLoop implements Agent {
 		long nowNanos = this.clock.nanoTime();
 		boolean writing = (this.outbox.hasProposals() || this.questions.isUrgent()) && mayWrite();
 		boolean wanted = this.failure.isEmpty() && (writing || !this.caughtUp || !this.reads.isEmpty());
-		if (!wanted && nowNanos - nextRoundNanos() < 0) {
+		if (this.callers.delays(wanted && this.caughtUp, nowNanos) || (!wanted && nowNanos - nextRoundNanos() < 0)) {
 			return work;
 		}
 		try {
@@ -176,6 +188,7 @@ final class DatabaseLoop implements Agent {
 	}
 
 	private void round(boolean writing, long nowNanos) throws SQLException {
+		this.callers.roundBegins();
 		long mark = this.reads.mark();
 		if (this.inDoubt && !isFollowing(exchange(null))) {
 			reload();
@@ -184,6 +197,7 @@ final class DatabaseLoop implements Agent {
 		long server = this.table.server();
 		Batch row = this.inDoubt ? row().build() : nextRow(writing, nowNanos);
 		SharedLog.Page page = exchange(row);
+		this.callers.roundEnds(nowNanos, this.clock.nanoTime());
 		this.inDoubt = this.table.server() != server;
 		if (this.inDoubt) {
 			return;
@@ -306,8 +320,9 @@ final class DatabaseLoop implements Agent {
 
 	@Override
 	public long idleNanos() {
+		long nowNanos = this.clock.nanoTime();
 		return this.stopped ? Long.MAX_VALUE
-				: Math.min(this.follower.idleNanos(), Math.max(1, nextRoundNanos() - this.clock.nanoTime()));
+				: Math.min(this.follower.idleNanos(), this.callers.idleNanos(nowNanos, nextRoundNanos()));
 	}
 
 }

@@ -68,6 +68,28 @@ class DatabaseLoopTests {
 	}
 
 	@Test
+	void callersThatComeBackOneAfterAnotherShareARound() {
+		SimulatedClients clients = this.run.clients();
+		this.follower.setRoundTrip(8);
+		clients.put(this.follower);
+		clients.put(this.follower);
+		awaitAcknowledgement();
+		clients.put(this.follower);
+		this.run.pass(1);
+		clients.put(this.follower);
+		long acknowledged = awaitAcknowledgement();
+		this.run.pass(100);
+		assertThat(clients.acknowledgedMillis()).isEqualTo(acknowledged);
+	}
+
+	private long awaitAcknowledgement() {
+		SimulatedClients clients = this.run.clients();
+		long before = clients.acknowledgedMillis();
+		this.run.expect("a write", 100, () -> clients.acknowledgedMillis() > before, () -> this.run.pass(1));
+		return clients.acknowledgedMillis();
+	}
+
+	@Test
 	void instanceWithALockWaiterSeesAWriteBeforeItsUsualPoll() {
 		for (int i = 0; i < 20; i++) {
 			setLockWaiters(1);
