@@ -136,9 +136,12 @@ final class Processes implements AutoCloseable {
 		return server.url(server.createDatabase());
 	}
 
-	/** Like {@link #postgres()}, but each round trip to that URL is delayed. */
-	String delayedPostgres() {
-		DelayedDatabase database = new DelayedDatabase(startPostgres());
+	/**
+	 * Like {@link #postgres()}, but each round trip to that URL is delayed.
+	 * @param settings what differs from PostgreSQL's defaults, such as {@code a=b}
+	 */
+	String delayedPostgres(String... settings) {
+		DelayedDatabase database = new DelayedDatabase(startPostgres(settings));
 		this.cleanUps.add(database::close);
 		this.delayedDatabase = database;
 		return database.url();
@@ -148,9 +151,9 @@ final class Processes implements AutoCloseable {
 		return requireNonNull(this.delayedDatabase, "The set-up has no delayed database");
 	}
 
-	private Postgres startPostgres() {
+	private Postgres startPostgres(String... settings) {
 		List<ProcessHandle> others = ProcessHandle.current().children().toList();
-		Postgres server = Postgres.create();
+		Postgres server = Postgres.create(settings);
 		this.cleanUps.add(server::close);
 		ProcessHandle.current().children().filter((child) -> !others.contains(child)).forEach(this.databases::add);
 		return server;

@@ -29,7 +29,13 @@ enum SetUp {
 	DATABASE_KV, DATABASE_JDBC,
 
 	/** The same, with 1 ms added to each round trip to PostgreSQL. */
-	DELAYED_KV, DELAYED_JDBC;
+	DELAYED_KV, DELAYED_JDBC,
+
+	/** The same, with 3 ms added to each commit as well. */
+	CLOUD_KV, CLOUD_JDBC;
+
+	/** PostgreSQL sleeps before each sync, which concurrent commits still share. */
+	private static final String[] SLOW_COMMITS = { "commit_delay=3000", "commit_siblings=0" };
 
 	private static final String SYNCED = "appendonly yes\nappendfsync always\n";
 
@@ -64,6 +70,8 @@ enum SetUp {
 			case DATABASE_JDBC -> withDatabase(processes, 3, "jdbc", processes.postgres());
 			case DELAYED_KV -> withDatabase(processes, 3, "kv", processes.delayedPostgres());
 			case DELAYED_JDBC -> withDatabase(processes, 3, "jdbc", processes.delayedPostgres());
+			case CLOUD_KV -> withDatabase(processes, 3, "kv", processes.delayedPostgres(SLOW_COMMITS));
+			case CLOUD_JDBC -> withDatabase(processes, 3, "jdbc", processes.delayedPostgres(SLOW_COMMITS));
 		};
 	}
 
