@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 import javax.sql.DataSource;
@@ -26,6 +27,7 @@ import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.support.TransactionTemplate;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -35,7 +37,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * <li>Alone, it has exactly the result of its control, or is refused before its method
  * runs. With the declaration, it is never refused.</li>
  * <li>If the other instance changes the row between the read and the lock, the row ends
- * as if the acknowledged requests had run one after the other.</li>
+ * as if the acknowledged requests had run one after the other. If the whole request is
+ * locked, that change waits for it.</li>
  * </ul>
  */
 final class Control {
@@ -80,6 +83,8 @@ final class Control {
 				}
 			}
 		}
+		// Outside of a transaction, acquire would wait for the request's own lock.
+		patterns.removeIf((each) -> each.scope() == Scope.REQUEST_LOCK && each.call() == Call.BEAN);
 		Collections.shuffle(patterns, new SplittableRandom(seed));
 		for (int i = 0; i < Math.min(limit, patterns.size()); i++) {
 			Supplier<Counted> mapping = Mappings.COUNTED.get(i % Mappings.COUNTED.size());
@@ -104,8 +109,13 @@ final class Control {
 	}
 
 	private void checkWithAnotherWriter(Pattern pattern, Supplier<Counted> mapping) {
+		if (pattern.scope() == Scope.REQUEST_LOCK && pattern.load() == Load.READ_ONLY) {
+			// Its control does not save the change either.
+			return;
+		}
 		Run run = new Run(pattern, insert(mapping), Locking.DEFAULT, true);
 		int acknowledged = run.send() ? 2 : 1;
+		run.otherChange.join();
 		assertThat(state(run.row)).as("the row after %s", run)
 			.isEqualTo(this.serial.get(run.row.type()).get(acknowledged - 1));
 	}
@@ -124,10 +134,11 @@ final class Control {
 		});
 	}
 
-	/** What surrounds both the read and the call. */
+	/** What surrounds the read and the call. After a commit, the call is a listener's. */
 	private enum Scope {
 
-		NONE, VIEW, SUPPORTS, TRANSACTION, SUSPENDED, OTHER_MANAGER
+		NONE, VIEW, SUPPORTS, TRANSACTION, SUSPENDED, OTHER_MANAGER, AFTER_COMMIT, AFTER_COMMIT_OF_OTHER_MANAGER,
+		REQUEST_LOCK
 
 	}
 
@@ -159,8 +170,15 @@ final class Control {
 		boolean mustRun() {
 			boolean passesEntity = this.call == Call.WITH_WHAT_WAS_READ && this.load != Load.PROJECTION
 					&& this.load != Load.JDBC;
-			return !passesEntity && (this.scope == Scope.NONE || this.scope == Scope.SUPPORTS
-					|| (this.scope == Scope.VIEW && this.load.leavesNoEntity()));
+			return switch (this.scope) {
+				case NONE, SUPPORTS -> !passesEntity;
+				case VIEW -> !passesEntity && this.load.leavesNoEntity();
+				case TRANSACTION, SUSPENDED, OTHER_MANAGER -> false;
+				case AFTER_COMMIT -> this.call == Call.IN_NEW_TRANSACTION;
+				case AFTER_COMMIT_OF_OTHER_MANAGER ->
+					this.call == Call.IN_NEW_TRANSACTION && this.load.leavesNoEntity();
+				case REQUEST_LOCK -> true;
+			};
 		}
 
 	}
@@ -188,6 +206,8 @@ final class Control {
 		/** What the method has seen after its change, once it has run. */
 		private String seen;
 
+		private CompletableFuture<?> otherChange = CompletableFuture.completedFuture(null);
+
 		Run(Pattern pattern, Row row, Locking locking, boolean otherWriter) {
 			this.pattern = pattern;
 			this.row = row;
@@ -208,6 +228,16 @@ final class Control {
 						this.app.transaction(Propagation.NOT_SUPPORTED, () -> call(read));
 					});
 					case OTHER_MANAGER -> Control.this.otherManager.executeWithoutResult((status) -> readAndCall());
+					case AFTER_COMMIT -> callAfter(this.app.transactions());
+					case AFTER_COMMIT_OF_OTHER_MANAGER -> callAfter(Control.this.otherManager);
+					case REQUEST_LOCK -> {
+						if (this.locking == Locking.NONE) {
+							this.app.request(this::readAndCall);
+						}
+						else {
+							this.app.lockedRequest(this.row.tag(), this::readAndCall);
+						}
+					}
 				}
 				return true;
 			}
@@ -232,6 +262,12 @@ final class Control {
 
 		private void readAndCall() {
 			call(read());
+		}
+
+		private void callAfter(TransactionTemplate transactions) {
+			AtomicReference<Object> read = new AtomicReference<>();
+			this.app
+				.request(() -> this.app.afterTransaction(transactions, () -> read.set(read()), () -> call(read.get())));
 		}
 
 		/** Reads in a transaction, as a repository does. */
@@ -267,8 +303,14 @@ final class Control {
 			String item = this.row.tag();
 			if (this.otherWriter) {
 				Instance other = Control.this.shop.second;
-				CompletableFuture.runAsync(() -> other.locked().required(item, () -> this.row.find(other).add()))
-					.join();
+				this.otherChange = CompletableFuture
+					.runAsync(() -> other.locked().required(item, () -> this.row.find(other).add()));
+				if (this.pattern.scope() == Scope.REQUEST_LOCK) {
+					await("the other writer").until(() -> other.locks().queue("stock/" + item).size() == 2);
+				}
+				else {
+					this.otherChange.join();
+				}
 			}
 			Call call = this.pattern.call();
 			Object argument = (call == Call.WITH_WHAT_WAS_READ) ? read : this.row.id();

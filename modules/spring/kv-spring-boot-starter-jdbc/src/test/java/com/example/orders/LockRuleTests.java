@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
+import dev.kvserver.spring.boot.internal.lock.KvLockedBeanPostProcessor;
 import javax.sql.DataSource;
 
 import com.example.orders.Mappings.Cached;
@@ -45,6 +46,7 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
@@ -57,12 +59,14 @@ import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 /** When a lock is refused, what the message says, and whether its remedies work. */
 @SpringBootTest(classes = { Shop.Application.class, LockRuleTests.Checkout.class, LockRuleTests.Receipts.class },
@@ -137,19 +141,110 @@ class LockRuleTests {
 	}
 
 	@Test
-	void transactionCountsUntilItsListenersHaveRun() {
-		AtomicReference<Throwable> failure = new AtomicReference<>();
+	void callerWhoseTransactionAFrameworkBeginsDeclaresItForItself() {
+		assertRefused(() -> this.app.transaction(this::reserve))
+			.hasMessageContainingAll("Spring Batch", "locks.allowingEarlierReads().acquire(name)")
+			.hasMessageNotContainingAny("@Async", "KvRequestLock");
+		this.app.transaction(() -> {
+			Execution.holding(() -> this.app.locks().allowingEarlierReads().acquire("stock/" + this.tea),
+					this::reserve);
+			assertThat(isLocked()).isTrue();
+		});
+		assertThat(reserved()).isEqualTo(1);
+		assertRefused(() -> this.checkout.run(this::reserve));
+	}
+
+	@Test
+	void refusalWithinARequestNamesTheRequestLock() {
+		Runnable bindAndReserve = () -> {
+			Stock stock = this.app.stocks().findByItem(this.tea);
+			this.app.locked().reserve(this.tea, stock);
+		};
+		RequestContextHolder.setRequestAttributes(new ServletRequestAttributes(new MockHttpServletRequest()));
+		try {
+			assertRefused(() -> this.app.request(bindAndReserve)).hasMessageContaining("KvRequestLock");
+			this.app.lockedRequest(this.tea, bindAndReserve);
+		}
+		finally {
+			RequestContextHolder.resetRequestAttributes();
+		}
+		assertThat(reserved()).isEqualTo(1);
+	}
+
+	@Test
+	void eachPaymentGetsAnInvoiceFromItsListener() {
+		for (int i = 0; i < 10; i++) {
+			this.app.request(() -> this.app.transaction(() -> {
+				this.app.stocks().findByItem(this.tea);
+				this.app.context().publishEvent(new Paid(this::reserveSeparately));
+			}));
+		}
+		assertThat(reserved()).isEqualTo(10);
+	}
+
+	private void reserveSeparately() {
+		this.app.locked().requiresNew(this.tea, () -> this.app.reserveWithJpa(this.tea));
+	}
+
+	@Test
+	void refusalOfAListenerIsCountedAndDoesNotReachTheCaller(@Autowired KvLockedBeanPostProcessor locks) {
+		long before = locks.context().refusals();
+		this.app.transaction(() -> this.app.context().publishEvent(new Paid(this::reserve)));
+		assertThat(locks.context().refusals()).isEqualTo(before + 1);
+		assertThat(reserved()).isZero();
+	}
+
+	@Test
+	void listenerIsRefusedUnlessItsMethodBeginsTheOnlyTransaction() {
+		Consumer<Runnable> listen = (listener) -> this.app.afterTransaction(this.app.transactions(),
+				LockRuleTests::nothing, listener);
+		assertRefused(() -> listen.accept(this::reserve)).hasMessageContainingAll("REQUIRES_NEW", "@Async");
+		assertRefused(() -> listen.accept(() -> this.app.locks().tryAcquire("stock/" + this.tea)));
+		assertRefused(
+				() -> listen.accept(() -> this.app.transaction(Propagation.REQUIRES_NEW, this::reserveSeparately)))
+			.hasMessageNotContaining("@Async");
+		Stock stock = this.app.stocks().findByItem(this.tea);
+		assertRefused(() -> listen.accept(() -> this.checkout.separately(this.tea, stock)))
+			.hasMessageContaining("Pass its id")
+			.hasMessageNotContaining("@Async");
+		TransactionTemplate inner = this.app.transactions();
+		inner.setPropagationBehavior(Propagation.REQUIRES_NEW.value());
+		assertRefused(() -> this.checkout
+			.run(() -> this.app.afterTransaction(inner, LockRuleTests::nothing, this::reserveSeparately)))
+			.hasMessageContainingAll("Checkout.run", "@Async")
+			.hasMessageNotContaining("REQUIRES_NEW");
+		assertThat(reserved()).isZero();
+	}
+
+	@Test
+	void transactionEndsWithItsCommitOrRollback() {
 		this.app.transaction(
 				() -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
 
 					@Override
-					public void afterCompletion(int status) {
-						failure.set(catchThrowable(LockRuleTests.this::reserve));
+					public void beforeCommit(boolean readOnly) {
+						assertRefused(LockRuleTests.this::reserveSeparately).hasMessageNotContaining("@Async");
+					}
+
+					@Override
+					public void afterCommit() {
+						reserveSeparately();
+						assertThat(isLocked()).isFalse();
 					}
 
 				}));
-		assertThat(failure.get()).matches(Control::isRefusal).hasMessageContaining("@Async");
-		reserve();
+		assertThatIllegalStateException().isThrownBy(() -> this.app.transaction(() -> {
+			TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+
+				@Override
+				public void afterCompletion(int status) {
+					reserveSeparately();
+				}
+
+			});
+			throw new IllegalStateException();
+		}));
+		assertThat(reserved()).isEqualTo(2);
 	}
 
 	@Test
@@ -365,7 +460,6 @@ class LockRuleTests {
 			String tea = LockRuleTests.this.tea;
 			Runnable reserve = LockRuleTests.this::reserve;
 			assertRefused(() -> LockRuleTests.this.checkout.run(reserve)).hasMessageContaining("Checkout.run");
-			assertRefused(() -> app.transaction(reserve));
 			assertRefused(() -> app.transaction(Propagation.REQUIRES_NEW, reserve));
 			assertRefused(() -> app.locked().required("coffee", reserve));
 			assertRefused(() -> app.locked().passing(tea, app.stocks().findByItem(tea), LockRuleTests::nothing));
@@ -389,11 +483,19 @@ class LockRuleTests {
 	record Ordered(CompletableFuture<Boolean> locked) {
 	}
 
+	record Paid(Runnable invoice) {
+	}
+
 	@EnableAsync(proxyTargetClass = true)
 	static class Receipts {
 
 		@Autowired
 		private KvLocks locks;
+
+		@TransactionalEventListener
+		void issue(Paid event) {
+			event.invoice().run();
+		}
 
 		@Async
 		@KvLocked("'receipts'")
@@ -420,6 +522,11 @@ class LockRuleTests {
 		@KvLocked(value = "'stock/' + #item", allowEarlierReads = true)
 		void declared(String item, Runnable work) {
 			work.run();
+		}
+
+		@KvLocked("'stock/' + #item")
+		@Transactional(propagation = Propagation.REQUIRES_NEW)
+		void separately(String item, Stock stock) {
 		}
 
 		@KvLocked("'seats/' + #seat")

@@ -12,6 +12,11 @@ class Locked {
 
 	private static final String NAME = "'stock/' + #item";
 
+	@Transactional
+	void unlocked(Runnable work) {
+		work.run();
+	}
+
 	@KvLocked(NAME)
 	void plain(String item, Runnable work) {
 		work.run();

@@ -6,8 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
+import dev.kvserver.spring.boot.lock.KvRequestLock;
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -32,6 +34,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.data.jpa.repository.config.EnableJpaRepositories;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.mock.web.MockHttpServletResponse;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
@@ -41,8 +44,13 @@ import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.ReflectionUtils;
 import org.springframework.web.context.request.ServletWebRequest;
+
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 /**
  * Two instances of the application, with one database and one store. JPA is configured as
@@ -171,6 +179,45 @@ final class Shop implements AutoCloseable {
 			}
 			finally {
 				view.afterCompletion(request, null);
+			}
+		}
+
+		/** Runs a web request with {@code open-in-view} and the lock of an item. */
+		void lockedRequest(String item, Runnable work) {
+			KvRequestLock lock = new KvRequestLock(locks(), "/stock/{item}", "stock/{item}", String.class);
+			MockHttpServletRequest request = new MockHttpServletRequest("POST", "/stock/" + item);
+			MockHttpServletResponse response = new MockHttpServletResponse();
+			request(() -> {
+				lock.preHandle(request, response, work);
+				try {
+					work.run();
+					lock.postHandle(request, response, work, null);
+				}
+				finally {
+					lock.afterCompletion(request, response, work, null);
+				}
+			});
+		}
+
+		/**
+		 * Runs a listener when Spring would run a {@code @TransactionalEventListener},
+		 * and throws the failure that Spring would only log.
+		 */
+		void afterTransaction(TransactionTemplate transactions, Runnable work, Runnable listener) {
+			AtomicReference<Throwable> failure = new AtomicReference<>();
+			transactions.executeWithoutResult((status) -> {
+				work.run();
+				TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+
+					@Override
+					public void afterCompletion(int outcome) {
+						failure.set(catchThrowable(listener::run));
+					}
+
+				});
+			});
+			if (failure.get() != null) {
+				ReflectionUtils.rethrowRuntimeException(failure.get());
 			}
 		}
 

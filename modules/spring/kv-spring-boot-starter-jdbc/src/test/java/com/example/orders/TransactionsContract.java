@@ -1,12 +1,16 @@
 package com.example.orders;
 
 import java.util.ArrayList;
+import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import com.example.orders.Shop.Instance;
@@ -22,8 +26,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -130,7 +137,7 @@ abstract class TransactionsContract {
 			for (Future<?> call : refused) {
 				assertThatThrownBy(call::get).cause().matches(Control::isRefusal);
 			}
-			assertThat(this.app.bean(HikariDataSource.class).getHikariPoolMXBean().getActiveConnections()).isZero();
+			assertThat(activeConnections()).isZero();
 			assertThat(this.app.stocks().reserved(this.tea)).isZero();
 		}
 		for (Future<?> call : waiting) {
@@ -153,8 +160,7 @@ abstract class TransactionsContract {
 					reserve(this.tea);
 				})));
 			}
-			await().until(() -> read.getCount() == 0
-					&& this.app.bean(HikariDataSource.class).getHikariPoolMXBean().getActiveConnections() == 0);
+			await().until(() -> read.getCount() == 0 && activeConnections() == 0);
 		}
 		finally {
 			threads.shutdown();
@@ -207,6 +213,109 @@ abstract class TransactionsContract {
 		assertThatExceptionOfType(KvLockLostException.class).isThrownBy(reserveAndLose::run);
 		assertThatExceptionOfType(KvLockLostException.class).isThrownBy(() -> this.app.transaction(reserveAndLose));
 		assertThat(this.shop.reserved(this.tea)).isZero();
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "annotation", "lock", "acquire", "request" })
+	void formerHolderDoesNotOverwriteTheNext(String way) {
+		List<Consumer<Runnable>> writers = List.of(this.app.locked()::unlocked, this.app::transaction,
+				(work) -> this.app.transaction(() -> this.app.transaction(Propagation.REQUIRES_NEW, work)));
+		int expected = 0;
+		for (Consumer<Runnable> writer : writers) {
+			for (boolean lostBeforeTheTransaction : List.of(true, false)) {
+				Runnable holder = () -> {
+					int read = this.app.stocks().reserved(this.tea);
+					if (lostBeforeTheTransaction) {
+						loseTheLockToAnotherWriter();
+					}
+					writer.accept(() -> {
+						if (!lostBeforeTheTransaction) {
+							loseTheLockToAnotherWriter();
+						}
+						this.app.stocks().findByItem(this.tea).reserved = read + 1;
+					});
+				};
+				assertThatExceptionOfType(KvLockLostException.class).isThrownBy(() -> hold(way, holder));
+				expected += 10;
+				assertThat(this.shop.reserved(this.tea)).isEqualTo(expected);
+			}
+		}
+		// The caller can record the failure.
+		this.app.transaction(() -> this.app.reserveWithJpa(this.coffee));
+		assertThat(this.shop.reserved(this.coffee)).isEqualTo(1);
+	}
+
+	private void hold(String way, Runnable work) {
+		switch (way) {
+			case "annotation" -> this.app.locked().plain(this.tea, work);
+			case "request" -> this.app.lockedRequest(this.tea, work);
+			case "acquire" -> Execution.holding(() -> this.app.locks().acquire("stock/" + this.tea), work);
+			default -> {
+				Lock lock = this.app.locks().lock("stock/" + this.tea);
+				lock.lock();
+				try {
+					work.run();
+				}
+				finally {
+					assertThatExceptionOfType(ConcurrentModificationException.class).isThrownBy(lock::unlock);
+				}
+			}
+		}
+	}
+
+	private void loseTheLockToAnotherWriter() {
+		this.app.locks().releaseAll();
+		// The holder ignores its interruption.
+		Thread.interrupted();
+		Instance next = this.shop.second;
+		CompletableFuture
+			.runAsync(() -> next.locked().required(this.tea, () -> next.stocks().findByItem(this.tea).reserved += 10))
+			.join();
+	}
+
+	@Test
+	void listenersAfterACommitWaitWithoutAConnection() throws Exception {
+		List<Future<?>> payments = new ArrayList<>();
+		CountDownLatch committed = new CountDownLatch(30);
+		KvOwnership taken = this.shop.second.locks().acquire("stock/" + this.tea);
+		try (ExecutorService threads = Executors.newCachedThreadPool(); taken) {
+			for (int i = 0; i < 30; i++) {
+				payments.add(threads.submit(() -> reserveAfter(this.app.transactions(), committed)));
+			}
+			await().until(() -> committed.getCount() == 0 && activeConnections() == 0);
+		}
+		for (Future<?> payment : payments) {
+			payment.get();
+		}
+		assertThat(this.shop.reserved(this.tea)).isEqualTo(30);
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void listenerKeepsAConnectionWhoseSettingsMustBeReset(boolean readOnly) throws Exception {
+		TransactionTemplate transactions = this.app.transactions();
+		transactions.setReadOnly(readOnly);
+		transactions.setIsolationLevel(
+				readOnly ? TransactionDefinition.ISOLATION_DEFAULT : TransactionDefinition.ISOLATION_SERIALIZABLE);
+		KvOwnership taken = this.shop.second.locks().acquire("stock/" + this.tea);
+		Future<?> payment = CompletableFuture.runAsync(() -> reserveAfter(transactions, new CountDownLatch(1)));
+		try (taken) {
+			await().until(() -> this.app.locks().queue(taken.name()).size() == 2);
+			assertThat(activeConnections()).isEqualTo(1);
+		}
+		payment.get();
+		assertThat(this.shop.reserved(this.tea)).isEqualTo(1);
+	}
+
+	private void reserveAfter(TransactionTemplate transactions, CountDownLatch committed) {
+		this.app.afterTransaction(transactions, () -> this.app.stocks().findByItem(this.tea), () -> {
+			committed.countDown();
+			this.app.locked().requiresNew(this.tea, () -> this.app.reserveWithJpa(this.tea));
+		});
+	}
+
+	private int activeConnections() {
+		return this.app.bean(HikariDataSource.class).getHikariPoolMXBean().getActiveConnections();
 	}
 
 	@Test

@@ -10,16 +10,24 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.spring.boot.lock.KvLockLostException;
 import org.jetbrains.kotlin.cli.common.ExitCode;
 import org.jetbrains.kotlin.cli.jvm.K2JVMCompiler;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.io.ClassPathResource;
 import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.test.util.ReflectionTestUtils;
 
@@ -72,7 +80,7 @@ class KotlinPageTests {
 			}
 
 			@EnableAutoConfiguration
-			@Import(Orders::class, Dashboard::class, Indexer::class)
+			@Import(Orders::class, Dashboard::class, Indexer::class, Reservations::class)
 			class Application(private val kv: KvTemplate, private val client: KvClient) : SearchIndex {
 
 				val indexed = ConcurrentHashMap<String, Order>()
@@ -142,6 +150,26 @@ class KotlinPageTests {
 				client.watchPublisher(KvWatchRequest.prefix("flags/").initialValues()).asFlow()
 			""";
 
+	/** Uses the recipe for locks, and lets the tests cancel it. */
+	private static final String LOCKS = """
+			import dev.kvserver.client.concurrency.KvLocks
+			import kotlinx.coroutines.CoroutineScope
+			import kotlinx.coroutines.Dispatchers
+			import kotlinx.coroutines.future.await
+			import kotlinx.coroutines.future.future
+			import java.util.concurrent.CompletableFuture
+
+			class Reservations(private val locks: KvLocks) {
+				fun reserve(name: String, started: CompletableFuture<Boolean>, result: CompletableFuture<String>) =
+					CoroutineScope(Dispatchers.Default).future {
+						locks.withLock(name) {
+							started.complete(it.isHeld)
+							result.await()
+						}
+					}
+			}
+			""";
+
 	private static URLClassLoader classes;
 
 	private static ConfigurableApplicationContext context;
@@ -155,7 +183,8 @@ class KotlinPageTests {
 	}
 
 	private static void compile(Path sources, Path output) throws IOException {
-		List<String> files = new ArrayList<>(List.of(APPLICATION, LISTENERS));
+		List<String> files = new ArrayList<>(List.of(APPLICATION, LISTENERS, LOCKS,
+				new ClassPathResource("SuspendingLocks.kt").getContentAsString(UTF_8)));
 		EXAMPLE.matcher(Files.readString(PAGE)).results().forEach((example) -> files.add(example.group(1)));
 		for (int i = 0; i < files.size(); i++) {
 			Files.writeString(sources.resolve("Example" + i + ".kt"), files.get(i));
@@ -189,6 +218,45 @@ class KotlinPageTests {
 				() -> new SpringApplicationBuilder(new DefaultResourceLoader(classes), classes.loadClass("Locked"))
 					.run("--kv.server.listen.enabled=false", "--kv.server.mode=standalone"))
 			.hasStackTraceContaining("must not be a suspending function");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "result", "failure", "cancellation", "loss" })
+	void recipeReleasesTheLockAtEachEndOfTheWork(String end) throws Exception {
+		KvLocks locks = context.getBean(KvLocks.class);
+		CompletableFuture<Boolean> started = new CompletableFuture<>();
+		CompletableFuture<String> result = new CompletableFuture<>();
+		CompletableFuture<String> call = reserve(end, started, result);
+		assertThat(started.get(1, TimeUnit.MINUTES)).isTrue();
+		switch (end) {
+			case "result" -> result.complete("done");
+			case "failure" -> result.completeExceptionally(new IllegalStateException());
+			case "cancellation" -> call.cancel(false);
+			default -> locks.releaseAll();
+		}
+		await("the end of the work").until(() -> call.isDone() && result.isDone() && locks.queue(end).isEmpty());
+		switch (end) {
+			case "result" -> assertThat(call).isCompletedWithValue("done");
+			case "failure" -> assertThat(call.exceptionNow()).isInstanceOf(IllegalStateException.class);
+			case "cancellation" -> assertThat(result).isCancelled();
+			default -> assertThat(call.exceptionNow()).isInstanceOf(KvLockLostException.class);
+		}
+	}
+
+	@Test
+	void recipeLeavesTheQueueIfItsWaitIsCancelled() throws Exception {
+		CompletableFuture<Boolean> started = new CompletableFuture<>();
+		try (KvLocks other = new KvLocks(context.getBean(KvClient.class)); KvOwnership taken = other.acquire("taken")) {
+			CompletableFuture<String> call = reserve(taken.name(), started, new CompletableFuture<>());
+			await("the waiter").until(() -> other.queue(taken.name()).size() == 2);
+			call.cancel(false);
+			await("its departure").until(() -> other.queue(taken.name()).size() == 1);
+		}
+		assertThat(started).isNotDone();
+	}
+
+	private static CompletableFuture<String> reserve(Object... arguments) throws ClassNotFoundException {
+		return requireNonNull(ReflectionTestUtils.invokeMethod(bean("Reservations"), "reserve", arguments));
 	}
 
 	@Test

@@ -18,7 +18,8 @@ class PagesTests {
 	private static final Path PAGES = MODULE.resolve("../../../docs/develop");
 
 	@ParameterizedTest
-	@CsvSource({ "listeners.md, Scoreboard.java", "rate-limits.md, ApiLimit.java" })
+	@CsvSource({ "listeners.md, Scoreboard.java", "rate-limits.md, ApiLimit.java",
+			"coordination.md, ReactiveLocks.java" })
 	void pageLinksToTheRecipe(String page, String file) {
 		assertThat(PAGES.resolve(page)).content().contains("/com/example/recipes/" + file + ")");
 	}

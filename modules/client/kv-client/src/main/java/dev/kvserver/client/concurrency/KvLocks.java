@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -85,6 +86,12 @@ import static java.util.Objects.requireNonNull;
  * Within a transaction, a thread can enter a lock that it holds through the annotation or
  * through {@link #lock}.
  * <p>
+ * <b>A lost lock of the bean fails the transactions of the thread that has acquired
+ * it</b>, which are rolled back with a {@code KvLockLostException} unless they are
+ * read-only. For {@link #lock}, that applies until the thread unlocks it. A
+ * {@link KvOwnership} belongs to no thread, so it only fails one transaction, and none
+ * once it is closed. The transaction manager must be a bean.
+ * <p>
  * A call that waits without a limit delays a graceful shutdown, and then fails with a
  * {@code CancellationException}. Holders cannot tell from {@link KvOwnership#isHeld()}
  * that the application is shutting down.
@@ -97,6 +104,7 @@ public final class KvLocks implements AutoCloseable {
 	static {
 		Accessor.LOCK_SCOPE.define(KvLocks.class, (locks) -> (scope) -> locks.scope = (LockScope) scope);
 		Accessor.LOCK_ENTRIES.define(KvLocks.class, (locks) -> new ThreadEntries(locks, locks.owners));
+		Accessor.ACQUIRED_LOCKS.define(KvLocks.class, (locks) -> locks.owners.acquired());
 	}
 
 	private static final int MAX_IDLE_LEASES = 8;
@@ -239,7 +247,13 @@ public final class KvLocks implements AutoCloseable {
 	 * <b>The caller takes on three risks.</b> Entities that were loaded earlier keep
 	 * their old state. With {@code REPEATABLE READ}, which is MySQL's default, a
 	 * transaction keeps reading its old snapshot. And a transaction holds its connection
-	 * during the wait, so enough waiters exhaust the pool.
+	 * during the wait, so fewer threads than the pool has connections may wait within
+	 * transactions. Otherwise, the holder may find no connection, and all of them stall.
+	 * <p>
+	 * If a framework begins the transaction, as Spring Batch and JMS listeners do,
+	 * acquire the lock through this view in the code that the framework calls. A
+	 * {@code @KvLocked} method then enters it again, and its other callers stay
+	 * protected.
 	 * <p>
 	 * A lock that is acquired within a transaction is not released before that
 	 * transaction has ended, even if it is closed, and the thread can acquire it again
@@ -374,7 +388,7 @@ public final class KvLocks implements AutoCloseable {
 	private <E extends Exception> @Nullable KvOwnership inScope(LockSpec spec, LockRequest<E> request) throws E {
 		LockScope scope = scopeOf(spec);
 		if (scope == null || !scope.isInTransaction()) {
-			return request.in(scope, spec.name()).send();
+			return request.in(scope, spec.name(), this.owners.acquired()::handedOut).send();
 		}
 		boolean shared = spec.kind() == LockSpec.Kind.READ && this.owners.get(spec.name()) == null;
 		LockRequest<E> admitted = () -> {
@@ -385,7 +399,7 @@ public final class KvLocks implements AutoCloseable {
 		};
 		String entered = shared ? LockOwners.readLock(spec.name()) : spec.name();
 		ThreadBoundLock lock = new ThreadBoundLock(this, entered, this.owners, scope);
-		if (!lock.enter(admitted.in(scope, spec.name()))) {
+		if (!lock.enter(admitted.in(scope, spec.name(), this.owners.acquired()::handedOut))) {
 			return null;
 		}
 		Hold hold = this.owners.require(entered).ownership().another();
@@ -406,7 +420,7 @@ public final class KvLocks implements AutoCloseable {
 		try {
 			return BlockingCall.drive(() -> join(contender, wait)).join();
 		}
-		catch (CompletionException ex) {
+		catch (CompletionException | CancellationException ex) {
 			return nullIfTimedOut(ex);
 		}
 	}
@@ -535,9 +549,8 @@ public final class KvLocks implements AutoCloseable {
 
 	/**
 	 * Cancels the requests that are waiting for a lock, so that their threads can end
-	 * when an application shuts down. They fail with a
-	 * {@link java.util.concurrent.CancellationException}. Holders keep their locks, and
-	 * later requests are not affected. Does not block.
+	 * when an application shuts down. They fail with a {@link CancellationException}.
+	 * Holders keep their locks, and later requests are not affected. Does not block.
 	 */
 	public void cancelWaiters() {
 		contenders().forEach(Contender::cancel);
@@ -548,8 +561,7 @@ public final class KvLocks implements AutoCloseable {
 	 * <p>
 	 * Each holder is notified that its lock is lost. This method waits up to the request
 	 * timeout for the holders' {@link KvOwnership#onLost onLost} actions to finish. A
-	 * request that waits for a lock fails with a
-	 * {@link java.util.concurrent.CancellationException}.
+	 * request that waits for a lock fails with a {@link CancellationException}.
 	 */
 	public void releaseAll() {
 		stop().join();
@@ -689,7 +701,7 @@ public final class KvLocks implements AutoCloseable {
 			contender.leave();
 			throw ex;
 		}
-		catch (ExecutionException ex) {
+		catch (ExecutionException | CancellationException ex) {
 			return nullIfTimedOut(ex);
 		}
 	}
@@ -699,7 +711,9 @@ public final class KvLocks implements AutoCloseable {
 		if (ex.getCause() instanceof TimeoutException) {
 			return null;
 		}
-		throw Futures.unwrap(ex);
+		// A future wraps its cancellation in another one, whose message is "get" or
+		// "join".
+		throw (ex.getCause() instanceof CancellationException cancelled) ? cancelled : Futures.unwrap(ex);
 	}
 
 	/**

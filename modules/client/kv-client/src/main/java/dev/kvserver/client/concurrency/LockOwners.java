@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.internal.call.KvTimer;
+import dev.kvserver.client.internal.lease.AcquiredLocks;
 import dev.kvserver.client.internal.lease.OwnedKey;
 import dev.kvserver.client.lease.KvOwnership;
 import org.jspecify.annotations.Nullable;
@@ -37,10 +38,16 @@ final class LockOwners {
 
 	private final AtomicBoolean checkScheduled = new AtomicBoolean();
 
+	private final AcquiredLocks acquired = new AcquiredLocks();
+
 	private final KvTimer timer;
 
 	LockOwners(KvTimer timer) {
 		this.timer = timer;
+	}
+
+	AcquiredLocks acquired() {
+		return this.acquired;
 	}
 
 	/** Returns the lock if the calling thread holds it. */
@@ -58,6 +65,8 @@ final class LockOwners {
 
 	/** Makes the first entry in a lock that the calling thread has acquired. */
 	void enter(String name, OwnedKey acquired) {
+		// The thread may still have a lock of that name that has expired.
+		remove(name);
 		put(name, new ReentrantOwnership(new Hold(acquired), 1, null));
 	}
 
@@ -116,7 +125,10 @@ final class LockOwners {
 	}
 
 	void remove(String name) {
-		this.locks.remove(self(name));
+		ReentrantOwnership removed = this.locks.remove(self(name));
+		if (removed != null) {
+			this.acquired.left(removed.ownership().key());
+		}
 	}
 
 	/** The name under which a thread holds a read lock for its transaction. */
@@ -141,6 +153,7 @@ final class LockOwners {
 	/** Forgets the locks of the calling thread. */
 	void removeAll() {
 		this.locks.keySet().removeIf((owner) -> owner.thread().equals(Thread.currentThread()));
+		this.acquired.clear();
 	}
 
 	private static Owner self(String name) {

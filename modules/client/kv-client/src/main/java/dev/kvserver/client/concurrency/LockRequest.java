@@ -1,6 +1,7 @@
 package dev.kvserver.client.concurrency;
 
 import java.util.List;
+import java.util.function.Consumer;
 
 import dev.kvserver.client.internal.lease.LockScope;
 import dev.kvserver.client.internal.lease.OwnedKey;
@@ -18,8 +19,11 @@ interface LockRequest<E extends Exception> {
 	/** Returns the lock, or {@code null} if it was not free in time. */
 	@Nullable KvOwnership send() throws E;
 
-	/** Returns this request with the steps that a scope takes before and after it. */
-	default LockRequest<E> in(@Nullable LockScope scope, String name) {
+	/**
+	 * Returns this request with the steps that a scope takes before and after it.
+	 * @param onAcquired gets a lock that was acquired within a scope
+	 */
+	default LockRequest<E> in(@Nullable LockScope scope, String name, Consumer<OwnedKey> onAcquired) {
 		if (scope == null) {
 			return this;
 		}
@@ -34,6 +38,7 @@ interface LockRequest<E extends Exception> {
 					OwnedKey.releaseAndWait(List.of(lock));
 					throw ex;
 				}
+				onAcquired.accept(lock);
 			}
 			return lock;
 		};

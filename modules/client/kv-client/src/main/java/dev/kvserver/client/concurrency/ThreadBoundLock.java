@@ -65,7 +65,7 @@ final class ThreadBoundLock implements ExpiringLock {
 	}
 
 	private <E extends Exception> boolean enterInScope(LockRequest<E> request) throws E {
-		return enter(request.in(this.scope, this.name));
+		return enter(request.in(this.scope, this.name, this.owners.acquired()::entered));
 	}
 
 	@Override

@@ -67,6 +67,7 @@ final class ThreadEntries implements LockEntries {
 			}
 			for (OwnedKey lock : acquired) {
 				this.owners.enter(lock.name(), lock);
+				this.owners.acquired().entered(lock);
 				add(lock.name());
 			}
 			missing = missing.subList(acquired.size(), missing.size());
@@ -95,6 +96,7 @@ final class ThreadEntries implements LockEntries {
 		for (String name : current()) {
 			Hold hold = this.owners.require(name).ownership();
 			if (!hold.isHeld()) {
+				this.owners.acquired().reported(hold.key());
 				return hold.name();
 			}
 		}

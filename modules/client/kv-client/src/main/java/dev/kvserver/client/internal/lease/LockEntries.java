@@ -34,7 +34,7 @@ public interface LockEntries {
 	/** Enters the same locks once more, even if they are lost. */
 	LockEntries enterAgain();
 
-	/** Returns the name of a lock that is lost, if any. */
+	/** Returns the name of a lock that is lost, if any. The caller reports that loss. */
 	@Nullable String lost();
 
 	/**

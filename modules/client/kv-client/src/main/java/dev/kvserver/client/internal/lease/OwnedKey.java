@@ -70,6 +70,9 @@ public final class OwnedKey implements KvOwnership {
 
 	private volatile long grantRevision = Long.MAX_VALUE;
 
+	private volatile Runnable onClose = () -> {
+	};
+
 	OwnedKey(StoreWriter writer, StoreWatcher watcher, ClientScheduler scheduler, SessionPool sessions, Session session,
 			String name, ByteString key, long token, Runnable onEnd) {
 		this.writer = writer;
@@ -189,6 +192,13 @@ public final class OwnedKey implements KvOwnership {
 		}
 	}
 
+	/**
+	 * Sets the action that runs before each release, even of an ownership that is lost.
+	 */
+	void onClose(Runnable action) {
+		this.onClose = action;
+	}
+
 	/** Takes the ownership away. Completes when the actions of the holder have run. */
 	public CompletableFuture<?> revoke() {
 		return CompletableFuture.runAsync(this::lose, this.scheduler.listeners()::executeOrRun);
@@ -240,6 +250,7 @@ public final class OwnedKey implements KvOwnership {
 		Queue<String> lost = new ConcurrentLinkedQueue<>();
 		Map<Session, List<OwnedKey>> byLease = new HashMap<>();
 		for (OwnedKey key : keys) {
+			key.onClose.run();
 			boolean alive = key.session.isAlive();
 			boolean open = key.end(State.CLOSED);
 			if (open) {

@@ -32,6 +32,9 @@ public final class Accessor<T> {
 	/** Creates empty {@code LockEntries} for {@code KvLocks}. */
 	public static final Accessor<Object> LOCK_ENTRIES = new Accessor<>();
 
+	/** The {@code AcquiredLocks} of {@code KvLocks}. */
+	public static final Accessor<Object> ACQUIRED_LOCKS = new Accessor<>();
+
 	private volatile @Nullable Function<Object, T> member;
 
 	private Accessor() {

@@ -6,12 +6,12 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when the lock of a {@link KvLocked} method was lost before it was released, or
- * when a transaction cannot commit because it has lost a lock of {@code KvLocks}. The
- * method may have overlapped with another holder. Its transaction and its caller's are
- * rolled back, unless the loss was only noticed during or after the commit. Like an
- * {@link InterruptedException}, this exception replaces the interrupt flag that the loss
- * has set.
+ * Thrown when the lock of a {@link KvLocked} method or of a web request was lost before
+ * it was released, or when a transaction cannot commit because its thread has lost a lock
+ * of {@code KvLocks}. The method may have overlapped with another holder. Its transaction
+ * and its caller's are rolled back, unless the loss was only noticed during or after the
+ * commit. Like an {@link InterruptedException}, this exception replaces the interrupt
+ * flag that the loss has set.
  */
 public class KvLockLostException extends KvException {
 

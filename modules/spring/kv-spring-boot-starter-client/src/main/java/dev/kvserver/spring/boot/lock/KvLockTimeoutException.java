@@ -5,9 +5,10 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when a {@link KvLocked} method has not run, because its lock was not acquired in
- * time, or when {@code KvLocks} has waited too long within a transaction. The message
- * names the lock and its holder. A web request that fails with it gets the status 503.
+ * Thrown when a {@link KvLocked} method or the handler behind a {@code KvRequestLock} has
+ * not run, because its lock was not acquired in time, or when {@code KvLocks} has waited
+ * too long within a transaction. The message names the lock, while its holder is only
+ * logged. A web request that fails with it gets the status 503.
  */
 public class KvLockTimeoutException extends KvException {
 

@@ -26,28 +26,39 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <b>The lock comes first.</b> It cannot protect what was read before it, so a call that
  * needs a new lock fails at once with an {@code IllegalTransactionStateException} if
  * <ul>
- * <li>the thread is in a transaction, even if that is suspended or is calling its
- * after-commit listeners;</li>
+ * <li>the thread is in a transaction, even if that is suspended;</li>
  * <li>an {@code EntityManager} that is bound to the thread, as by {@code open-in-view},
  * holds an entity, or is not Hibernate's; or</li>
  * <li>an argument is a JPA entity with an id, or has one in an array, a collection, a
  * page of Spring Data, a map or an {@code Optional}.</li>
  * </ul>
- * Annotate the method that begins the work, and pass ids to it. The transaction of a
- * {@code @Transactional} test and the entities in its {@code EntityManager} do not count.
- * No lock can see values that the caller has copied out of the database earlier.
+ * Annotate the method that begins the work, and pass ids to it, or use a
+ * {@code KvRequestLock}. The transaction of a {@code @Transactional} test and the
+ * entities in its {@code EntityManager} do not count, and neither does a
+ * {@code TransactionTemplate} that joins it. No lock can see values that the caller has
+ * copied out of the database earlier.
+ * <p>
+ * <b>After a commit or a rollback</b>, a {@code @TransactionalEventListener} gets a new
+ * lock for a method with {@code REQUIRES_NEW} that has no entity as an argument. The call
+ * keeps the connection of the ended transaction while it waits, unless that is a
+ * Hibernate transaction that is not read-only and has no isolation level. Otherwise,
+ * prefer an {@code @Async} listener. Spring only logs a listener's failure, so the
+ * application does not start if the annotations of a locked listener show that it would
+ * be refused.
  * <p>
  * A lock never opens a connection, sends SQL or changes an entity. While the call waits,
  * Hibernate's idle connection returns to the pool. The transactions within the lock, and
- * the {@code EntityManager} of {@code open-in-view}, bypass the second-level cache.
+ * the {@code EntityManager} of {@code open-in-view}, bypass the second-level cache. A
+ * {@code StatelessSession} and a cacheable query with a cache mode of its own, such as
+ * Hibernate's {@code @NamedQuery}, still read it.
  * <p>
  * If the lock is lost, the method's thread is interrupted, its transaction is rolled
- * back, and the call ends with a {@link KvLockLostException}. <b>The annotation does not
- * fence.</b> A method that ignores the interruption can overlap with the next holder, and
- * a process that is paused just before its commit can still commit. If that must not
- * happen, use {@link KvLocks#acquire} and its fencing token. A separate transaction that
- * the method begins in its body follows its own rules, and by default commits on an
- * {@code InterruptedException}.
+ * back, and the call ends with a {@link KvLockLostException}. No other transaction of the
+ * thread commits until then, unless it is read-only, so let the caller record such a
+ * failure. <b>The annotation does not fence.</b> A method that ignores the interruption
+ * can overlap with the next holder, and a process that is paused just before its commit
+ * can still commit. If that must not happen, use {@link KvLocks#acquire} and its fencing
+ * token.
  * <p>
  * The lock is acquired after the advice of {@code @Async}, {@code @Retryable},
  * {@code @KvLeaderOnly} and method security, and before the advice of
@@ -56,9 +67,15 @@ import org.springframework.aot.hint.annotation.Reflective;
  * before method security, the lock precedes both.
  * <p>
  * The annotation can also be used on methods of interfaces, and as a meta-annotation. The
- * method is called through a proxy, so a call from the same object takes no lock. The
  * application does not start if the method is private, static or final, if it is a
- * suspending function, or if it returns a future or a reactive type.
+ * suspending function, if it returns a future or a reactive type, or if it initializes or
+ * destroys the bean.
+ * <p>
+ * The method is called through a proxy, so <b>a call from the same object takes no
+ * lock</b>, and fails the start. The check cannot see a call from a nested class, a
+ * static method or a Kotlin lambda, by reflection, or from a method that also uses
+ * another object of the bean's type, and needs the class file. It accepts a call from
+ * another locked method, unless the constant beginnings of their names differ.
  */
 @Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)
@@ -110,7 +127,11 @@ public @interface KvLocked {
 	 * {@code REPEATABLE READ}, which is MySQL's default, the caller's transaction keeps
 	 * reading its old snapshot. An update that is based on either of them overwrites the
 	 * previous holder's. And the caller's transaction holds its connection during the
-	 * wait, so enough waiters exhaust the pool.
+	 * wait, so fewer threads than the pool has connections may wait within transactions.
+	 * Otherwise, the holder may find no connection, and all of them stall.
+	 * <p>
+	 * The declaration applies to every caller. If only one of them is in a transaction,
+	 * let that one take the lock with {@link KvLocks#allowingEarlierReads()} instead.
 	 * <p>
 	 * The lock is kept until the caller's transaction ends, unless the method suspends
 	 * that transaction with {@code REQUIRES_NEW} or {@code NOT_SUPPORTED}, or it is the

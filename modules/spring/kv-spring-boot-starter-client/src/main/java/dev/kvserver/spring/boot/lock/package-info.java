@@ -1,4 +1,7 @@
-/** Public: the annotation for locks, and the locks of Spring Integration and ShedLock. */
+/**
+ * Public: the locks of methods and web requests, and those of Spring Integration and
+ * ShedLock.
+ */
 @NullMarked
 package dev.kvserver.spring.boot.lock;
 

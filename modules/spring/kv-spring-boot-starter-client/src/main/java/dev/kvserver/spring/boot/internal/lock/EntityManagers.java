@@ -1,11 +1,11 @@
 package dev.kvserver.spring.boot.internal.lock;
 
-import java.lang.ref.WeakReference;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 
-import dev.kvserver.client.internal.lease.OwnedKey;
 import jakarta.persistence.CacheRetrieveMode;
 import jakarta.persistence.EntityManager;
 import org.hibernate.Hibernate;
@@ -24,9 +24,6 @@ final class EntityManagers {
 
 	private static final boolean HIBERNATE = Entities.isPresent("org.hibernate.Session");
 
-	/** The locks that the thread has acquired. Any thread may have released them. */
-	private static final ThreadLocal<List<WeakReference<OwnedKey>>> locks = ThreadLocal.withInitial(ArrayList::new);
-
 	private EntityManagers() {
 	}
 
@@ -39,37 +36,27 @@ final class EntityManagers {
 		return bound().stream().map(Sessions::loadedEntity).filter(Objects::nonNull).findFirst().orElse(null);
 	}
 
+	/**
+	 * Remembers those that may hold an entity now. The result tells whether the thread
+	 * still uses one of them.
+	 */
+	static BooleanSupplier withEntitiesStillBound() {
+		List<EntityManager> loaded = bound().stream()
+			.filter((manager) -> !isHibernate(manager) || Sessions.loadedEntity(manager) != null)
+			.toList();
+		return () -> !Collections.disjoint(loaded, bound());
+	}
+
 	/** Otherwise, the waiters for a lock could leave no connection for its holder. */
 	static void returnIdleConnections() {
-		if (!TransactionSynchronizationManager.isActualTransactionActive()) {
-			bound().stream().filter(EntityManagers::isHibernate).forEach(Sessions::disconnectIfIdle);
-		}
-	}
-
-	/** Bypasses the cache, also in the transactions that begin within the lock. */
-	static void afterWait(OwnedKey lock) {
-		List<WeakReference<OwnedKey>> acquired = locks.get();
-		acquired.removeIf((earlier) -> !isHeld(earlier));
-		acquired.add(new WeakReference<>(lock));
-		bound().forEach(EntityManagers::bypassCache);
-	}
-
-	static void afterBegin() {
-		List<WeakReference<OwnedKey>> acquired = locks.get();
-		acquired.removeIf((lock) -> !isHeld(lock));
-		if (!acquired.isEmpty()) {
-			bound().forEach(EntityManagers::bypassCache);
-		}
-	}
-
-	private static boolean isHeld(WeakReference<OwnedKey> reference) {
-		OwnedKey lock = reference.get();
-		return lock != null && lock.isHeld();
+		bound().stream().filter(EntityManagers::isHibernate).forEach(Sessions::disconnectIfIdle);
 	}
 
 	/** The second-level cache does not know what other instances have written. */
-	private static void bypassCache(EntityManager manager) {
-		manager.setProperty("jakarta.persistence.cache.retrieveMode", CacheRetrieveMode.BYPASS);
+	static void bypassCache() {
+		for (EntityManager manager : bound()) {
+			manager.setProperty("jakarta.persistence.cache.retrieveMode", CacheRetrieveMode.BYPASS);
+		}
 	}
 
 	private static boolean isHibernate(EntityManager manager) {

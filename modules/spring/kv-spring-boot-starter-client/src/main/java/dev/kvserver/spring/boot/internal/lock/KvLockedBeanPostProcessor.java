@@ -3,21 +3,16 @@ package dev.kvserver.spring.boot.internal.lock;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import dev.kvserver.client.concurrency.KvLocks;
-import dev.kvserver.client.internal.lease.OwnedKey;
-import dev.kvserver.spring.boot.internal.support.LaggingCopies;
 import dev.kvserver.spring.boot.internal.support.MethodAdvisingPostProcessor;
 import dev.kvserver.spring.boot.lock.KvLocked;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -25,6 +20,7 @@ import org.springframework.aop.Advisor;
 import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.KotlinDetector;
@@ -48,7 +44,7 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 
 	private final transient Map<Method, Settings> methods = new ConcurrentHashMap<>();
 
-	private final transient List<LaggingCopies> copies = new CopyOnWriteArrayList<>();
+	private final transient LockContext context = new LockContext();
 
 	private final transient Entities entities = new Entities();
 
@@ -56,32 +52,51 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 		// The post-processors of @KvLeaderOnly, @Retryable and @Async run later, so their
 		// advice runs first.
 		super(beans, KvLocked.class, "cannot be locked", HIGHEST_PRECEDENCE + 1);
+		BeanFactory parent = beans.getParentBeanFactory();
+		if (parent != null) {
+			parent.getBeanProvider(KvLocks.class).forEach(this.context::observe);
+		}
+	}
+
+	public LockContext context() {
+		return this.context;
 	}
 
 	@Override
 	protected MethodInterceptor interceptor() {
 		// Cache the bean, since a method can still be called while its context closes.
-		Supplier<KvLocks> locks = SingletonSupplier.of(() -> this.beans.getBean(KvLocks.class));
+		Supplier<KvLocks> locks = SingletonSupplier.of(this::findLocks);
 		return (invocation) -> {
 			Method method = targetMethod(invocation);
 			Settings settings = settings(method);
 			Collection<String> names = settings.name().evaluate(invocation, this.beans);
-			Consumer<String> check = (name) -> {
-				if (!settings.allowEarlierReads()) {
-					CurrentRows.refuseEarlierReads(name, this.entities.findWithId(invocation.getArguments()));
-				}
-			};
-			return LockedCall.enter(invocation, locks.get(), names, settings.maxWait(), check, this::catchUp).proceed();
+			Entities refused = settings.allowEarlierReads() ? null : this.entities;
+			return LockedCall.enter(invocation, locks.get(), names, settings.maxWait(), refused, this.context)
+				.proceed();
 		};
 	}
 
-	private void catchUp(OwnedKey lock) {
-		this.copies.forEach((lagging) -> lagging.catchUp(lock));
+	/** A bean that was registered as an object has passed no post-processor. */
+	private KvLocks findLocks() {
+		KvLocks locks = this.beans.getBean(KvLocks.class);
+		this.context.observe(locks);
+		return locks;
+	}
+
+	@Override
+	protected boolean mayProtect(Method caller, Method called) {
+		return settings(caller).name().mayEqual(settings(called).name());
+	}
+
+	@Override
+	protected void check(Object bean, Method method) {
+		if (!settings(method).allowEarlierReads() && LockedCall.TRANSACTIONS) {
+			LockedListeners.check(bean, method);
+		}
 	}
 
 	@Override
 	protected void prepare(Method method, String beanName) {
-		settings(method);
 		// The bean may wait for its work when it is destroyed, so the locks must outlive
 		// it.
 		for (String locks : this.beans.getBeanNamesForType(KvLocks.class, false, false)) {
@@ -117,16 +132,14 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 
 	@Override
 	public Object postProcessBeforeInitialization(Object bean, String beanName) {
-		if (bean instanceof LaggingCopies lagging) {
-			this.copies.add(lagging);
+		this.context.observe(bean);
+		if (bean instanceof KvLocks locks) {
+			new TransactionScope(locks, TransactionScope.MAX_WAIT, this.context).apply();
 		}
 		if (LockedCall.TRANSACTIONS) {
-			Transactions.observe(bean);
-			if (bean instanceof KvLocks locks) {
-				new TransactionScope(locks, TransactionScope.MAX_WAIT, this::catchUp).apply();
-			}
+			Transactions.observe(bean, this.context);
 		}
-		return bean;
+		return super.postProcessBeforeInitialization(bean, beanName);
 	}
 
 	/**

@@ -37,9 +37,12 @@ import org.springframework.expression.spel.SpelCompilerMode;
 import org.springframework.expression.spel.SpelNode;
 import org.springframework.expression.spel.SpelParserConfiguration;
 import org.springframework.expression.spel.ast.CompoundExpression;
+import org.springframework.expression.spel.ast.InlineList;
 import org.springframework.expression.spel.ast.InlineMap;
 import org.springframework.expression.spel.ast.OpPlus;
+import org.springframework.expression.spel.ast.Projection;
 import org.springframework.expression.spel.ast.PropertyOrFieldReference;
+import org.springframework.expression.spel.ast.StringLiteral;
 import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.expression.spel.standard.SpelExpression;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
@@ -70,6 +73,8 @@ public final class LockName {
 
 	private final Entities entities;
 
+	private final List<Beginning> beginnings;
+
 	/** Throws an {@link IllegalArgumentException} if the expression is invalid. */
 	LockName(String text, Method method, Entities entities) {
 		this.method = method;
@@ -86,6 +91,26 @@ public final class LockName {
 		SpelNode tree = parse(text).getAST();
 		check(tree, variables, true);
 		this.expression = parse(withChecks(text, tree));
+		this.beginnings = beginnings(tree).toList();
+	}
+
+	private static Stream<Beginning> beginnings(SpelNode node) {
+		return switch (node) {
+			case StringLiteral text ->
+				Stream.of(new Beginning(String.valueOf(text.getLiteralValue().getValue()), true));
+			case OpPlus _ -> beginnings(node.getChild(0)).map((left) -> new Beginning(left.text(), false));
+			case CompoundExpression _ when node.getChild(node.getChildCount() - 1) instanceof Projection each ->
+				beginnings(each.getChild(0));
+			case InlineList _ ->
+				IntStream.range(0, node.getChildCount()).mapToObj(node::getChild).flatMap(LockName::beginnings);
+			default -> Stream.of(new Beginning("", false));
+		};
+	}
+
+	/** Returns {@code false} if the constant parts show that no name is the same. */
+	boolean mayEqual(LockName other) {
+		return this.beginnings.stream()
+			.anyMatch((own) -> other.beginnings.stream().anyMatch((its) -> own.admits(its) || its.admits(own)));
 	}
 
 	/**
@@ -209,6 +234,15 @@ public final class LockName {
 	private String problem(String problem) {
 		return "The name of the lock of " + ClassUtils.getQualifiedMethodName(this.method) + ", " + this.source + ", "
 				+ problem;
+	}
+
+	/** The constant text with which a name begins, or of which it consists. */
+	private record Beginning(String text, boolean whole) {
+
+		boolean admits(Beginning other) {
+			return this.whole ? this.text.equals(other.text) : other.text.startsWith(this.text);
+		}
+
 	}
 
 	/** Multiplied by a value, it checks that value and yields it. */

@@ -5,22 +5,18 @@ import java.util.Collection;
 import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 import dev.kvserver.api.KvException;
-import dev.kvserver.api.internal.Text;
-import dev.kvserver.client.concurrency.KvClaim;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.internal.lease.LockEntries;
 import dev.kvserver.client.internal.lease.OwnedKey;
 import dev.kvserver.client.internal.parts.Accessor;
-import dev.kvserver.spring.boot.internal.support.LaggingCopies;
+import dev.kvserver.spring.boot.internal.support.LockTimeouts;
 import dev.kvserver.spring.boot.lock.KvLockLostException;
 import dev.kvserver.spring.boot.lock.KvLockTimeoutException;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
-import org.springframework.boot.convert.DurationStyle;
 import org.springframework.util.ClassUtils;
 
 import static java.util.Objects.requireNonNull;
@@ -39,6 +35,11 @@ final class LockedCall {
 
 	private final LockEntries entries;
 
+	private final LockContext context;
+
+	private Runnable checkInTransaction = () -> {
+	};
+
 	/**
 	 * Whether a separate method has begun its transaction with another manager, which
 	 * leaves the caller's transaction open to it.
@@ -51,22 +52,24 @@ final class LockedCall {
 	/** Guarded by this. */
 	private boolean interrupted;
 
-	private LockedCall(MethodInvocation invocation, KvLocks locks) {
+	private LockedCall(MethodInvocation invocation, KvLocks locks, LockContext context) {
 		this.entries = (LockEntries) Accessor.LOCK_ENTRIES.of(locks);
 		this.invocation = invocation;
+		this.context = context;
 		this.separate = TRANSACTIONS && Transactions.isSuspendedBy(invocation);
 	}
 
 	/**
 	 * Waits for the locks in their order, or enters those again that the thread holds.
 	 * After a failure, the call has none of them.
-	 * @param check runs before the first new lock, which it can refuse
+	 * @param entities finds entities among the arguments; {@code null} if earlier reads
+	 * are allowed
 	 */
 	static LockedCall enter(MethodInvocation invocation, KvLocks locks, Collection<String> names, Duration maxWait,
-			Consumer<String> check, LaggingCopies copies) {
-		LockedCall call = new LockedCall(invocation, locks);
+			@Nullable Entities entities, LockContext context) {
+		LockedCall call = new LockedCall(invocation, locks, context);
 		try {
-			call.enterAll(locks, names, maxWait, check, copies);
+			call.enterAll(locks, names, maxWait, entities);
 			return call;
 		}
 		catch (RuntimeException | Error ex) {
@@ -75,8 +78,7 @@ final class LockedCall {
 		}
 	}
 
-	private void enterAll(KvLocks locks, Collection<String> names, Duration maxWait, Consumer<String> check,
-			LaggingCopies copies) {
+	private void enterAll(KvLocks locks, Collection<String> names, Duration maxWait, @Nullable Entities entities) {
 		if (!names.isEmpty() && Thread.interrupted()) {
 			throw KvException.interrupted(new InterruptedException());
 		}
@@ -85,23 +87,31 @@ final class LockedCall {
 			return;
 		}
 		if (TRANSACTIONS) {
-			check.accept(missing.getFirst());
-			CurrentRows.beforeWait(missing.getFirst());
+			CurrentRows rows = new CurrentRows(this.context, missing.getFirst());
+			if (entities != null) {
+				refuseEarlierReads(rows, entities.findWithId(this.invocation.getArguments()));
+			}
+			rows.beforeWait();
 		}
 		String late = acquire(missing, maxWait);
 		if (late != null) {
 			this.entries.leave();
-			throw timeout(locks, late, maxWait);
+			throw LockTimeouts.report(locks, late, maxWait, KvLockTimeoutException::new);
 		}
 		// The call may have lost a lock while it was waiting for a later one.
 		String lost = this.entries.lost();
 		if (lost != null) {
 			throw new KvLockLostException(lost, null);
 		}
-		OwnedKey last = this.entries.ownerships().getLast();
-		copies.catchUp(last);
-		if (TRANSACTIONS) {
-			CurrentRows.afterWait(last);
+		this.context.afterWait(this.entries.ownerships().getLast());
+	}
+
+	private void refuseEarlierReads(CurrentRows rows, @Nullable Class<?> argument) {
+		if (Transactions.areFollowedBy(this.invocation)) {
+			this.checkInTransaction = rows.refuseAfterCompletion(argument);
+		}
+		else {
+			rows.refuseEarlierReads(argument);
 		}
 	}
 
@@ -121,25 +131,6 @@ final class LockedCall {
 		catch (InterruptedException ex) {
 			throw KvException.interrupted(ex);
 		}
-	}
-
-	static KvLockTimeoutException timeout(KvLocks locks, String name, Duration maxWait) {
-		String message = "The lock " + Text.quote(name) + " was not acquired within "
-				+ DurationStyle.SIMPLE.print(maxWait);
-		List<KvClaim> queue;
-		try {
-			queue = locks.queue(name);
-		}
-		catch (KvException ex) {
-			return new KvLockTimeoutException(message + ", and its holder cannot be read", ex);
-		}
-		if (queue.isEmpty()) {
-			return new KvLockTimeoutException(message + ", but is free now", null);
-		}
-		KvClaim holder = queue.get(0);
-		String identity = holder.identity().isEmpty() ? "a client without an identity" : Text.quote(holder.identity());
-		return new KvLockTimeoutException(message + ". It is held by " + identity + " with the token " + holder.token(),
-				null);
 	}
 
 	/** Runs the method, and then leaves the locks. A transaction may still keep them. */
@@ -185,6 +176,7 @@ final class LockedCall {
 	static @Nullable Object protectCommit(MethodInvocation invocation) throws Throwable {
 		LockedCall call = (LockedCall) requireNonNull(
 				((ProxyMethodInvocation) invocation).getUserAttribute(LockedCall.class.getName()));
+		call.checkInTransaction.run();
 		call.keepUntilCompletion();
 		call.otherManager = call.separate && Transactions.hasSeveralManagers();
 		return invocation.proceed();

@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.test.context.transaction.TestTransaction;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
-import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Tells the transaction of a {@code @Transactional} test from those of the application.
@@ -25,19 +24,11 @@ final class TestTransactions {
 	}
 
 	/**
-	 * Returns the name of the transaction that the thread would be in without the test's,
-	 * which is empty for that of a template, or {@code null} if there would be none.
+	 * Returns the name of the {@code @Transactional} method whose transaction the thread
+	 * would be in without the test's, if any. A template that joins leaves no trace.
 	 */
 	static @Nullable String joined() {
-		String method = TransactionalMethod.current();
-		if (method != null) {
-			return method;
-		}
-		// A template that joins a transaction leaves no other trace.
-		boolean template = StackWalker.getInstance()
-			.walk((frames) -> frames
-				.anyMatch((frame) -> frame.getClassName().equals(TransactionTemplate.class.getName())));
-		return template ? "" : null;
+		return TransactionalMethod.current();
 	}
 
 	/** Spring only shows the current method's transaction attribute to subclasses. */

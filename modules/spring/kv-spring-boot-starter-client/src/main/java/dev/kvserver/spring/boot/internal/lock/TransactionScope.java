@@ -8,9 +8,13 @@ import dev.kvserver.client.internal.lease.LockEntries;
 import dev.kvserver.client.internal.lease.LockScope;
 import dev.kvserver.client.internal.lease.OwnedKey;
 import dev.kvserver.client.internal.parts.Accessor;
-import dev.kvserver.spring.boot.internal.support.LaggingCopies;
+import dev.kvserver.spring.boot.internal.support.LockTimeouts;
+import dev.kvserver.spring.boot.lock.KvLockTimeoutException;
 
-/** Applies the rules of {@code @KvLocked} to the methods of a {@link KvLocks} bean. */
+/**
+ * Applies the rules of {@code @KvLocked} to the methods of a {@link KvLocks} bean.
+ * Without {@code spring-tx}, it only lets the caches catch up.
+ */
 final class TransactionScope implements LockScope {
 
 	/** The default of the annotation. */
@@ -20,18 +24,18 @@ final class TransactionScope implements LockScope {
 
 	private final Duration maxWait;
 
-	private final LaggingCopies copies;
+	private final LockContext context;
 
 	private final boolean allowEarlierReads;
 
-	TransactionScope(KvLocks locks, Duration maxWait, LaggingCopies copies) {
-		this(locks, maxWait, copies, false);
+	TransactionScope(KvLocks locks, Duration maxWait, LockContext context) {
+		this(locks, maxWait, context, false);
 	}
 
-	private TransactionScope(KvLocks locks, Duration maxWait, LaggingCopies copies, boolean allowEarlierReads) {
+	private TransactionScope(KvLocks locks, Duration maxWait, LockContext context, boolean allowEarlierReads) {
 		this.locks = locks;
 		this.maxWait = maxWait;
-		this.copies = copies;
+		this.context = context;
 		this.allowEarlierReads = allowEarlierReads;
 	}
 
@@ -42,12 +46,12 @@ final class TransactionScope implements LockScope {
 
 	@Override
 	public LockScope allowingEarlierReads() {
-		return new TransactionScope(this.locks, this.maxWait, this.copies, true);
+		return new TransactionScope(this.locks, this.maxWait, this.context, true);
 	}
 
 	@Override
 	public boolean isInTransaction() {
-		return Transactions.name() != null || Transactions.keepsLocks();
+		return LockedCall.TRANSACTIONS && (Transactions.name() != null || Transactions.keepsLocks());
 	}
 
 	@Override
@@ -57,26 +61,30 @@ final class TransactionScope implements LockScope {
 
 	@Override
 	public RuntimeException timeout(String name) {
-		return LockedCall.timeout(this.locks, name, this.maxWait);
+		return LockTimeouts.report(this.locks, name, this.maxWait, KvLockTimeoutException::new);
 	}
 
 	@Override
 	public void beforeWait(String name) {
-		if (!this.allowEarlierReads) {
-			CurrentRows.refuseEarlierReads(name, null);
+		if (LockedCall.TRANSACTIONS) {
+			CurrentRows rows = new CurrentRows(this.context, name);
+			if (!this.allowEarlierReads) {
+				rows.refuseEarlierReads(null);
+			}
+			rows.beforeWait();
 		}
-		CurrentRows.beforeWait(name);
 	}
 
 	@Override
 	public void afterWait(OwnedKey lock) {
-		this.copies.catchUp(lock);
-		CurrentRows.afterWait(lock);
+		this.context.afterWait(lock);
 	}
 
 	@Override
 	public void keep(Supplier<LockEntries> entry) {
-		Transactions.keepUntilCompletion(entry);
+		if (LockedCall.TRANSACTIONS) {
+			Transactions.keepUntilCompletion(entry);
+		}
 	}
 
 }

@@ -4,6 +4,7 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.internal.lease.LockEntries;
@@ -20,6 +21,7 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
@@ -50,11 +52,11 @@ final class Transactions {
 	}
 
 	/** Listens to a bean if it is a transaction manager. */
-	static void observe(Object bean) {
+	static void observe(Object bean, LockContext context) {
 		if (bean instanceof AbstractPlatformTransactionManager manager) {
 			// The application may have set a collection that cannot be changed.
 			List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
-			listeners.add(new Listener(manager));
+			listeners.add(new Listener(manager, context));
 			manager.setTransactionExecutionListeners(listeners);
 		}
 	}
@@ -70,7 +72,7 @@ final class Transactions {
 
 	/**
 	 * Returns the name of the thread's outermost transaction, even if it is suspended.
-	 * That of a test does not count.
+	 * That of a test does not count, and one that has ended only counts if all have.
 	 * @return empty if it has no name, or {@code null} without a transaction
 	 */
 	static @Nullable String name() {
@@ -83,7 +85,30 @@ final class Transactions {
 		if (own.isEmpty()) {
 			return isActive() ? TestTransactions.joined() : null;
 		}
-		return own.getFirst().transaction().getTransactionName();
+		Begun outermost = own.stream().filter((each) -> !each.hasEnded()).findFirst().orElse(own.getFirst());
+		return outermost.transaction().getTransactionName();
+	}
+
+	/** Whether the thread runs the listeners of a transaction that has ended. */
+	static boolean isAfterCompletion() {
+		List<Begun> all = begun();
+		return !all.isEmpty() && all.getLast().hasEnded();
+	}
+
+	/** Like {@link #isAfterCompletion()}, without an outer transaction that goes on. */
+	static boolean haveAllEnded() {
+		return isAfterCompletion() && ofApplication().stream().allMatch(Begun::hasEnded);
+	}
+
+	/**
+	 * Whether the thread's connections may return to their pool. Spring only resets the
+	 * settings of a connection after the listeners, and only if the thread still has it.
+	 */
+	static boolean needNoConnection() {
+		if (isAfterCompletion()) {
+			return begun().stream().noneMatch(Begun::hasConnectionSettings);
+		}
+		return !TransactionSynchronizationManager.isActualTransactionActive();
 	}
 
 	static boolean hasSeveralManagers() {
@@ -107,21 +132,36 @@ final class Transactions {
 
 	/** Whether a call is going to suspend the thread's transaction. */
 	static boolean isSuspendedBy(MethodInvocation call) {
-		if (!isActive() || !(((ProxyMethodInvocation) call).getProxy() instanceof Advised proxy)) {
-			return false;
-		}
-		Method method = call.getMethod();
-		Class<?> type = AopUtils.getTargetClass(requireNonNull(call.getThis()));
-		for (Advisor advisor : proxy.getAdvisors()) {
+		return isActive() && switch (propagation(call)) {
+			case REQUIRES_NEW, NOT_SUPPORTED -> true;
+			default -> false;
+		};
+	}
+
+	/** Whether all transactions of the thread have ended, and a call begins a new one. */
+	static boolean areFollowedBy(MethodInvocation call) {
+		return haveAllEnded() && propagation(call) == Propagation.REQUIRES_NEW;
+	}
+
+	private static Propagation propagation(MethodInvocation call) {
+		return propagation(((ProxyMethodInvocation) call).getProxy(), call.getMethod(),
+				AopUtils.getTargetClass(requireNonNull(call.getThis())));
+	}
+
+	/** A method that is not transactional behaves like one with {@code SUPPORTS}. */
+	static Propagation propagation(Object bean, Method method, Class<?> type) {
+		for (Advisor advisor : (bean instanceof Advised proxy) ? proxy.getAdvisors() : new Advisor[0]) {
 			TransactionAttributeSource source = (advisor.getAdvice() instanceof TransactionInterceptor advice)
 					? advice.getTransactionAttributeSource() : null;
 			TransactionDefinition own = (source != null) ? source.getTransactionAttribute(method, type) : null;
 			if (own != null) {
-				return own.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW
-						|| own.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NOT_SUPPORTED;
+				return Stream.of(Propagation.values())
+					.filter((each) -> each.value() == own.getPropagationBehavior())
+					.findFirst()
+					.orElseThrow();
 			}
 		}
-		return false;
+		return Propagation.SUPPORTS;
 	}
 
 	/**
@@ -138,10 +178,39 @@ final class Transactions {
 		}
 	}
 
-	private record Begun(TransactionManager manager, TransactionExecution transaction, boolean withinTest) {
+	private record Begun(TransactionManager manager, TransactionExecution transaction, boolean withinTest,
+			boolean hasConnectionSettings, End end) {
 
 		boolean isOfTest() {
 			return !this.withinTest && TestTransactions.isActive();
+		}
+
+		boolean hasEnded() {
+			return this.end.reached;
+		}
+
+	}
+
+	/**
+	 * A manager only reports the end to its listeners after the application's have run.
+	 */
+	private static final class End implements TransactionSynchronization {
+
+		private boolean reached;
+
+		@Override
+		public int getOrder() {
+			return HIGHEST_PRECEDENCE;
+		}
+
+		@Override
+		public void afterCommit() {
+			this.reached = true;
+		}
+
+		@Override
+		public void afterCompletion(int status) {
+			this.reached = true;
 		}
 
 	}
@@ -172,8 +241,11 @@ final class Transactions {
 
 		private final TransactionManager manager;
 
-		Listener(TransactionManager manager) {
+		private final LockContext context;
+
+		Listener(TransactionManager manager, LockContext context) {
 			this.manager = manager;
+			this.context = context;
 		}
 
 		@Override
@@ -184,11 +256,15 @@ final class Transactions {
 			// A transaction without synchronization, such as Kafka's, only matters if it
 			// hides another one.
 			if (isActive() || !ofApplication().isEmpty()) {
-				begun().add(new Begun(this.manager, transaction, TestTransactions.isActive()));
+				End end = new End();
+				if (isActive() && transaction.isNewTransaction()) {
+					TransactionSynchronizationManager.registerSynchronization(end);
+				}
+				boolean settings = transaction.isReadOnly()
+						|| TransactionSynchronizationManager.getCurrentTransactionIsolationLevel() != null;
+				begun().add(new Begun(this.manager, transaction, TestTransactions.isActive(), settings, end));
 			}
-			if (Entities.JPA) {
-				EntityManagers.afterBegin();
-			}
+			this.context.afterEntityManagerOpened();
 		}
 
 		@Override
@@ -206,8 +282,8 @@ final class Transactions {
 		}
 
 		/**
-		 * Checks the locks again, since no synchronization can make sure that it runs
-		 * after all others.
+		 * Checks the kept locks again, since no synchronization can make sure that it
+		 * runs after all others, and then the other locks of the thread.
 		 */
 		@Override
 		public void beforeCommit(TransactionExecution transaction) {
@@ -217,6 +293,9 @@ final class Transactions {
 						locks.beforeCommit(transaction.isReadOnly());
 					}
 				}
+			}
+			if (transaction.isNewTransaction() && !transaction.isReadOnly()) {
+				this.context.requireNoLoss();
 			}
 		}
 

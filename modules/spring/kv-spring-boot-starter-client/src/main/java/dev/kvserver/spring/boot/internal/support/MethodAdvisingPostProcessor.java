@@ -1,10 +1,15 @@
 package dev.kvserver.spring.boot.internal.support;
 
 import java.lang.annotation.Annotation;
+import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -14,7 +19,17 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.core.BridgeMethodResolver;
+import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ConcurrentReferenceHashMap;
 
 /**
  * Creates proxies for beans whose methods have an annotation, and fails the creation of a
@@ -28,6 +43,10 @@ public abstract class MethodAdvisingPostProcessor extends AbstractBeanFactoryAwa
 	private final Class<? extends Annotation> annotation;
 
 	private final String problem;
+
+	private final transient Map<Class<?>, Set<Method>> methods = new ConcurrentReferenceHashMap<>();
+
+	private final transient Map<Class<?>, SelfCalls> selfCalls = new ConcurrentReferenceHashMap<>();
 
 	protected final transient ConfigurableListableBeanFactory beans;
 
@@ -55,6 +74,28 @@ public abstract class MethodAdvisingPostProcessor extends AbstractBeanFactoryAwa
 	 */
 	protected abstract void prepare(Method method, String beanName);
 
+	/**
+	 * Like {@link #prepare}, for a check that depends on the advice that the bean has.
+	 * @throws IllegalArgumentException with the reason if the method is not supported
+	 */
+	protected void check(Object bean, Method method) {
+	}
+
+	/**
+	 * Whether the annotation of a method may give another annotated method what it needs,
+	 * so that a call between them does not need the proxy. By default, their values must
+	 * be the same.
+	 */
+	protected boolean mayProtect(Method caller, Method called) {
+		return value(caller).equals(value(called));
+	}
+
+	private String value(Method method) {
+		return resolve(MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY)
+			.get(this.annotation)
+			.getString(MergedAnnotation.VALUE));
+	}
+
 	@Override
 	public void setBeanFactory(BeanFactory beanFactory) {
 		super.setBeanFactory(beanFactory);
@@ -62,24 +103,82 @@ public abstract class MethodAdvisingPostProcessor extends AbstractBeanFactoryAwa
 				interceptor());
 	}
 
+	/**
+	 * Runs before the bean's own initialization, which could already make such a call.
+	 */
+	@Override
+	public Object postProcessBeforeInitialization(Object bean, String beanName) {
+		forEachMethod(bean, beanName, (method) -> {
+			Class<?> type = ClassUtils.getUserClass(AopUtils.getTargetClass(bean));
+			requireOverridable(method, type);
+			if (isCallback(method, type, beanName)) {
+				throw new IllegalArgumentException("Spring calls it without the proxy when it initializes or destroys "
+						+ "the bean. Let another bean call it, or make it an @EventListener");
+			}
+			refuseSelfCall(method, type);
+		});
+		return bean;
+	}
+
 	@Override
 	public Object postProcessAfterInitialization(Object bean, String beanName) {
-		if (!(bean instanceof AopInfrastructureBean)) {
-			Class<?> type = AopUtils.getTargetClass(bean);
-			for (Method method : AnnotatedMethods.find(type, this.annotation).keySet()) {
-				try {
-					requireOverridable(method, type);
-					prepare(method, beanName);
-				}
-				catch (IllegalArgumentException ex) {
-					throw new IllegalStateException(
-							"@%s method '%s' of bean '%s' %s: %s".formatted(this.annotation.getSimpleName(),
-									method.toGenericString(), beanName, this.problem, ex.getMessage()),
-							ex.getCause());
-				}
+		forEachMethod(bean, beanName, (method) -> {
+			// The products of factory beans only arrive here.
+			Class<?> type = ClassUtils.getUserClass(AopUtils.getTargetClass(bean));
+			requireOverridable(method, type);
+			refuseSelfCall(method, type);
+			check(bean, method);
+			prepare(method, beanName);
+		});
+		return super.postProcessAfterInitialization(bean, beanName);
+	}
+
+	private void forEachMethod(Object bean, String beanName, Consumer<Method> step) {
+		if (bean instanceof AopInfrastructureBean) {
+			return;
+		}
+		for (Method method : methodsOf(AopUtils.getTargetClass(bean))) {
+			try {
+				step.accept(method);
+			}
+			catch (IllegalArgumentException ex) {
+				throw new IllegalStateException(
+						"@%s method '%s' of bean '%s' %s: %s".formatted(this.annotation.getSimpleName(),
+								method.toGenericString(), beanName, this.problem, ex.getMessage()),
+						ex.getCause());
 			}
 		}
-		return super.postProcessAfterInitialization(bean, beanName);
+	}
+
+	private Set<Method> methodsOf(Class<?> type) {
+		return this.methods.computeIfAbsent(type, (any) -> AnnotatedMethods.find(type, this.annotation).keySet());
+	}
+
+	private boolean isCallback(Method method, Class<?> type, String beanName) {
+		if (method.getParameterCount() > 0) {
+			return false;
+		}
+		BeanDefinition definition = this.beans.containsBeanDefinition(beanName)
+				? this.beans.getMergedBeanDefinition(beanName) : new RootBeanDefinition();
+		String name = method.getName();
+		return SelfCalls.isLifecycleMethod(method) || name.equals(definition.getInitMethodName())
+				|| name.equals(definition.getDestroyMethodName())
+				|| (name.equals("afterPropertiesSet") && InitializingBean.class.isAssignableFrom(type))
+				|| (name.equals("destroy") && DisposableBean.class.isAssignableFrom(type));
+	}
+
+	private void refuseSelfCall(Method method, Class<?> type) {
+		Set<Method> annotated = methodsOf(type).stream()
+			.map(BridgeMethodResolver::findBridgedMethod)
+			.collect(Collectors.toSet());
+		SelfCalls calls = this.selfCalls.computeIfAbsent(type, SelfCalls::new);
+		for (Executable caller : calls.callers(BridgeMethodResolver.findBridgedMethod(method), annotated)) {
+			if (!(caller instanceof Method outer && annotated.contains(outer) && mayProtect(outer, method))) {
+				throw new IllegalArgumentException("'" + caller.toGenericString() + "' calls it on the same object, "
+						+ "which bypasses the proxy. Move one of them to another bean, or inject the bean into itself "
+						+ "with @Lazy and call that reference");
+			}
+		}
 	}
 
 	@Override

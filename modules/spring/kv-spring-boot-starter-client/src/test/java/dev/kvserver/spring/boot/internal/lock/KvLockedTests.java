@@ -5,6 +5,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
@@ -33,10 +34,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.resilience.annotation.EnableResilientMethods;
 import org.springframework.resilience.annotation.Retryable;
@@ -158,15 +162,18 @@ class KvLockedTests {
 	}
 
 	@Test
-	void endOfTheWaitNamesTheLockAndItsHolderInAnotherInstance() {
+	@ExtendWith(OutputCaptureExtension.class)
+	void endOfTheWaitNamesTheLockAndOnlyLogsItsHolder(CapturedOutput log) {
 		try (RemoteServer server = new RemoteServer(null)) {
 			ApplicationContextRunner instance = this.runner.withPropertyValues("kv.server.mode=external",
 					"kv.client.endpoints=" + server.endpoint());
 			instance.run((blue) -> instance.withPropertyValues("kv.leader.identity=green").run((green) -> {
-				try (KvOwnership lock = green.getBean(KvLocks.class).acquire("a")) {
+				try (KvOwnership lock = green.getBean(KvLocks.class).acquire("busy")) {
 					assertThatExceptionOfType(KvLockTimeoutException.class)
-						.isThrownBy(() -> blue.getBean(Stock.class).named("a", KvLockedTests::neverRuns))
-						.withMessage("The lock 'a' was not acquired within 50ms. It is held by 'green' with the token "
+						.isThrownBy(() -> blue.getBean(Stock.class).named("busy", KvLockedTests::neverRuns))
+						.withMessage("The lock 'busy' was not acquired within 50ms");
+					assertThat(log)
+						.contains("'busy' was not acquired within 50ms. It is held by 'green' with the token "
 								+ lock.token());
 				}
 			}));
@@ -200,6 +207,24 @@ class KvLockedTests {
 			assertThatExceptionOfType(KvException.class)
 				.isThrownBy(() -> context.getBean(Stock.class).reserve("tea", KvLockedTests::neverRuns));
 			assertThat(Thread.interrupted()).isTrue();
+		});
+	}
+
+	@Test
+	void cancelledWaitNamesTheLock() {
+		this.runner.run((context) -> {
+			KvLocks locks = context.getBean(KvLocks.class);
+			KvOwnership taken = new KvLocks(context.getBean(KvClient.class)).acquire("stock/tea");
+			for (Callable<?> waiter : List.<Callable<?>>of(() -> locks.acquire("stock/tea"),
+					Executors.callable(locks.lock("stock/tea")::lock),
+					() -> context.getBean(Stock.class).reserve("tea", KvLockedTests::neverRuns))) {
+				Future<Throwable> call = this.threads.submit(() -> catchThrowable(waiter::call));
+				await().until(() -> locks.queue(taken.name()).size() == 2);
+				locks.cancelWaiters();
+				assertThat(call.get()).isInstanceOf(CancellationException.class)
+					.hasMessage("The wait for 'stock/tea' was cancelled");
+				await().until(() -> locks.queue(taken.name()).size() == 1);
+			}
 		});
 	}
 

@@ -162,8 +162,7 @@ class TransactionScopeTests {
 	@Test
 	void waitIsLimited() {
 		beanInTransaction((bean) -> {
-			new TransactionScope(bean, Duration.ofMillis(10), (lock) -> {
-			}).apply();
+			new TransactionScope(bean, Duration.ofMillis(10), new LockContext()).apply();
 			KvLocks locks = bean.allowingEarlierReads();
 			KvOwnership taken = locks.acquireAsync("a").join();
 			for (ThrowingCallable call : List.<ThrowingCallable>of(() -> locks.acquire("a"), locks.lock("a")::lock,
@@ -187,7 +186,7 @@ class TransactionScopeTests {
 		});
 	}
 
-	private static final class Manager extends AbstractPlatformTransactionManager {
+	static class Manager extends AbstractPlatformTransactionManager {
 
 		private static final long serialVersionUID = 1L;
 
