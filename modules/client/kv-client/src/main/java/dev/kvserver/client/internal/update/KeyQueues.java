@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvException;
-import dev.kvserver.api.KvUnavailableException;
+import dev.kvserver.api.KvOutageException;
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.internal.budget.OverBudgetException;
@@ -400,10 +400,10 @@ public final class KeyQueues {
 		}
 
 		private void refuse(RuntimeException outage) {
-			this.begun.completeExceptionally(new KvUnavailableException(
+			this.begun.completeExceptionally(new KvOutageException(
 					"Nothing was written, since the store was unavailable for the updates before this one: "
 							+ outage.getMessage(),
-					outage));
+					outage, false));
 		}
 
 		/**

@@ -319,7 +319,9 @@ class KeyUpdatesTests {
 		}
 		else {
 			assertThatThrownBy(() -> get(results.get(2))).hasCauseInstanceOf(KvUnavailableException.class)
-				.hasMessageContaining("Nothing was written");
+				.hasMessageContaining("Nothing was written")
+				.cause()
+				.matches((failure) -> !((KvUnavailableException) failure).isOutcomeUnknown(), "has a known outcome");
 			assertThat(this.values.get("a")).isNull();
 		}
 		assertThat(this.values.update("a", (any) -> "later")).isEqualTo("later");
