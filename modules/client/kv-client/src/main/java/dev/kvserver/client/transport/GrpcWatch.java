@@ -9,8 +9,10 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.internal.call.CallFailures;
+import dev.kvserver.client.internal.call.RemoteWatch;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
+import dev.kvserver.proto.etcdserverpb.WatchProgressRequest;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import io.grpc.CallOptions;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * not ready, the watch requests no messages, so further responses are held back on the
  * server.
  */
-final class GrpcWatch implements KvStore.Watch {
+final class GrpcWatch implements RemoteWatch {
 
 	private final Channel channel;
 
@@ -110,6 +112,15 @@ final class GrpcWatch implements KvStore.Watch {
 	public void ready() {
 		if (this.paused.compareAndSet(true, false)) {
 			request();
+		}
+	}
+
+	/** Holds the lock while it sends, so that the call is not cancelled meanwhile. */
+	@Override
+	public synchronized void requestProgress() {
+		if (!this.closed && this.call != null) {
+			this.call.sendMessage(
+					WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance()).build());
 		}
 	}
 

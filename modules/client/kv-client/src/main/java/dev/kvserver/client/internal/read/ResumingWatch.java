@@ -19,6 +19,7 @@ import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.call.HeapLimit;
+import dev.kvserver.client.internal.call.RemoteWatch;
 import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.internal.runtime.Recoverable;
 import dev.kvserver.client.internal.runtime.Recoverable.Progress;
@@ -28,10 +29,8 @@ import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.extensionpb.UnusedValues;
-import dev.kvserver.proto.mvccpb.Event;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +56,8 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 	private final ClientScheduler scheduler;
 
 	private final Backoff backoff;
+
+	private final IdleProgress idle;
 
 	private final KvWatchRequest request;
 
@@ -111,6 +112,7 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 		this.reader = reader;
 		this.scheduler = scheduler;
 		this.backoff = scheduler.newBackoff();
+		this.idle = new IdleProgress(scheduler.timer());
 		this.serial = scheduler.listeners().sequentialAfter(this.requested);
 		// Copy the request without its known values, so that they can be garbage
 		// collected.
@@ -192,6 +194,7 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 		if (open != null) {
 			open.close();
 		}
+		this.idle.stop();
 		this.begun.complete(true);
 		this.started.completeExceptionally(cause);
 		this.onEnd.accept(this);
@@ -216,7 +219,7 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 		WatchStream opened = new WatchStream();
 		this.stream = opened;
 		try {
-			opened.watch = this.reader.stream(createRequest(this.next), opened);
+			opened.watch = this.reader.stream(WatchMessages.create(this.request, this.unused, this.next), opened);
 		}
 		catch (RuntimeException ex) {
 			// Handle the failure later, so that the listener is not called on the thread
@@ -274,6 +277,9 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 	private void take(WatchResponse response, WatchStream from) {
 		long revision = response.getHeader().getRevision();
 		if (response.getCreated() && !response.getCanceled()) {
+			if (from.watch instanceof RemoteWatch remote) {
+				this.idle.begin(revision, () -> from.requestProgress(remote));
+			}
 			created(revision);
 		}
 		else if (response.getCanceled()) {
@@ -284,41 +290,18 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 			}
 			cancelled(response);
 		}
+		else if (WatchMessages.answersProgressRequest(response)) {
+			this.idle.answered(revision);
+		}
 		else if (response.getEventsCount() == 0) {
 			advance(revision + 1);
 		}
 		else {
-			response.getEventsList().forEach((event) -> collect(convert(event), from));
+			this.idle.reset();
+			response.getEventsList().forEach((event) -> collect(WatchMessages.event(event), from));
 			deliverPending(from, response.getFragment());
 			HeapLimit.check(from.pendingBytes, "The events of one revision", DeliveredKeys.REMEDY);
 		}
-	}
-
-	/**
-	 * Progress notifications are requested, so that an idle watch knows a recent revision
-	 * from which to resume. With fragments, an embedded store can deliver revisions of
-	 * any size.
-	 */
-	private WatchCreateRequest createRequest(long revision) {
-		WatchCreateRequest.Builder create = WatchCreateRequest.newBuilder()
-			.setKey(this.request.key())
-			.setRangeEnd(this.request.rangeEnd())
-			.setStartRevision(revision)
-			.setPrevKv(this.request.includesPreviousValues())
-			.setFragment(true)
-			.setProgressNotify(true);
-		if (!this.request.types().contains(KvEvent.Type.PUT)) {
-			create.addFilters(WatchCreateRequest.FilterType.NOPUT);
-		}
-		if (!this.request.includesDeletes()) {
-			create.addFilters(WatchCreateRequest.FilterType.NODELETE);
-		}
-		return create.setUnusedValues(this.unused).build();
-	}
-
-	private static KvEvent convert(Event event) {
-		KvEvent.Type type = (event.getType() == Event.EventType.DELETE) ? KvEvent.Type.DELETE : KvEvent.Type.PUT;
-		return KvEvent.of(type, KvEntry.of(event.getKv()), event.hasPrevKv() ? KvEntry.of(event.getPrevKv()) : null);
 	}
 
 	private void advance(long revision) {
@@ -485,8 +468,14 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 	}
 
 	private void cancelled(WatchResponse response) {
-		if (response.getCompactRevision() > 0) {
-			compacted(response.getCompactRevision(), response.getCompactRevision());
+		long compactRevision = response.getCompactRevision();
+		if (compactRevision > this.next && this.partial == null && this.idle.hadNoEventsBefore(compactRevision)) {
+			closeStream();
+			advance(compactRevision);
+			subscribe();
+		}
+		else if (compactRevision > 0) {
+			compacted(compactRevision, compactRevision);
 		}
 		else {
 			interrupted(CallFailures.ofCancelReason(response.getCancelReason()));
@@ -504,6 +493,7 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 		if (!this.running) {
 			return;
 		}
+		this.idle.reset();
 		this.partial = null;
 		this.reloaded = 0;
 		reportGap(compactRevision);
@@ -551,6 +541,7 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 	private void closeStream() {
 		WatchStream open = this.stream;
 		this.stream = null;
+		this.idle.stop();
 		if (open != null) {
 			open.close();
 		}
@@ -677,6 +668,13 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 			if (this.paused && open != null && hasFreeSpace()) {
 				this.paused = false;
 				open.ready();
+			}
+		}
+
+		/** A watch whose listener is behind is not idle, so it only asks later. */
+		private void requestProgress(RemoteWatch remote) {
+			if (this.waitingResponses.get() == 0) {
+				remote.requestProgress();
 			}
 		}
 
