@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import com.google.protobuf.Message;
@@ -13,6 +14,7 @@ import dev.kvserver.conformance.grpc.Connection;
 import dev.kvserver.conformance.grpc.Outcome;
 import dev.kvserver.conformance.history.History;
 import dev.kvserver.conformance.history.History.Feature;
+import dev.kvserver.conformance.history.HistoryState;
 import dev.kvserver.conformance.history.OpenWatches;
 import dev.kvserver.conformance.history.Step;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
@@ -45,6 +47,8 @@ final class DifferentialRun {
 
 	private List<Connection> right = List.of();
 
+	private Predicate<Message> leftOut = (request) -> false;
+
 	private int turns;
 
 	/** As in etcd, the hash of such a compaction hides that of the current revision. */
@@ -55,6 +59,15 @@ final class DifferentialRun {
 	DifferentialRun(Connection left, long seed, Set<Feature> features) {
 		this.left = left;
 		this.history = new History(seed, features);
+	}
+
+	HistoryState state() {
+		return this.history.state();
+	}
+
+	/** Sends some requests to neither side, since they meet a known difference. */
+	void leaveOut(Predicate<Message> requests) {
+		this.leftOut = requests;
 	}
 
 	/**
@@ -86,6 +99,9 @@ final class DifferentialRun {
 
 	private void take(Step step) {
 		if (step instanceof Step.Ask ask) {
+			if (this.leftOut.test(ask.call().request())) {
+				return;
+			}
 			if (ask.call().request() instanceof CompactionRequest) {
 				// The responses to a watcher that is behind depend on its progress.
 				settle();
@@ -199,6 +215,9 @@ final class DifferentialRun {
 
 	/** Compares the hash of all data, of a compaction, and of some later revisions. */
 	private void compareHashes() {
+		if (this.leftOut.test(HashKVRequest.getDefaultInstance())) {
+			return;
+		}
 		hash(0);
 		ping(3);
 		compact(this.history.state().revision() - 2);

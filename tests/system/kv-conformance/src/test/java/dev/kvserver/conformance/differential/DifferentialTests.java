@@ -1,5 +1,6 @@
 package dev.kvserver.conformance.differential;
 
+import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -7,6 +8,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import com.zaxxer.hikari.HikariDataSource;
 import dev.kvserver.conformance.cluster.DatabaseFault;
 import dev.kvserver.conformance.cluster.ProcessCluster;
 import dev.kvserver.conformance.cluster.ProxiedPostgres;
@@ -18,8 +20,13 @@ import dev.kvserver.conformance.process.CommandProcess;
 import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.conformance.process.EtcdProcess;
 import dev.kvserver.conformance.process.ServerUnderTest;
+import dev.kvserver.jdbc.JdbcDatabase;
+import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.testing.DatabaseServer;
+import dev.kvserver.testing.Postgres;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -60,6 +67,35 @@ class DifferentialTests {
 	@Test
 	void springsServerAnswersAsEtcdDoes() {
 		compareWith(() -> Candidates.startOnSpringsServer(false), STEPS / 3);
+	}
+
+	@Tag("real-etcd")
+	@Test
+	void restartedApplicationAnswersAsEtcdDoes(@TempDir Path directory) {
+		compare((run) -> {
+			Path data = directory.resolve(Long.toString(this.seed));
+			return compareWithRestarts(run, 1, () -> StoreOptions.builder().dataDirectory(data).build());
+		});
+	}
+
+	@Tag("database")
+	@Test
+	void restartedApplicationsOnADatabaseAnswerAsEtcdDoes() {
+		compare((run) -> {
+			try (Postgres postgres = Postgres.create("fsync=off"); HikariDataSource pool = new HikariDataSource()) {
+				pool.setJdbcUrl(postgres.url(postgres.createDatabase()));
+				pool.setUsername(DatabaseServer.USER);
+				pool.setPassword(DatabaseServer.PASSWORD);
+				return compareWithRestarts(run, 2,
+						() -> StoreOptions.builder().database(JdbcDatabase.builder(pool).build()).build());
+			}
+		});
+	}
+
+	private Map<String, Integer> compareWithRestarts(DifferentialRun run, int instances, Supplier<StoreOptions> store) {
+		try (RestartedApplication application = new RestartedApplication(run, instances, store)) {
+			return withOutput(() -> application.run(new Dice(this.seed), STEPS / 5), application::toString);
+		}
 	}
 
 	private void compareWith(Supplier<ServerUnderTest> started, int steps) {

@@ -12,6 +12,7 @@ import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -49,9 +50,10 @@ public final class Connection implements AutoCloseable {
 	}
 
 	/** Creates a plaintext connection to another loopback address. */
-	public Connection(String host, int port) {
+	public Connection(String host, int port, ClientInterceptor... interceptors) {
 		this.channel = NettyChannelBuilder.forAddress(host, port)
 			.usePlaintext()
+			.intercept(interceptors)
 			.userAgent(USER_AGENT)
 			.maxInboundMessageSize(MAX_MESSAGE_BYTES)
 			.build();
