@@ -49,7 +49,7 @@ public class BackUpService extends InspectGrpc.InspectImplBase {
 		if (!leadership.isLeading()) {
 			Member leader = this.engine.membership().member(leadership.leaderId());
 			fail(observer, Status.FAILED_PRECONDITION,
-					"only the leader makes backups" + ((leader != null) ? ". Ask " + leader.getName() : ""));
+					"only the leader makes backups" + ((leader != null) ? ". Ask " + describe(leader) : ""));
 			return;
 		}
 		backups.backUp().whenComplete((status, failure) -> {
@@ -62,6 +62,11 @@ public class BackUpService extends InspectGrpc.InspectImplBase {
 				observer.onCompleted();
 			}
 		});
+	}
+
+	private static String describe(Member member) {
+		return member.getName()
+				+ ((member.getClientURLsCount() > 0) ? " at " + String.join(", ", member.getClientURLsList()) : "");
 	}
 
 	private static void fail(StreamObserver<?> observer, Status status, String reason) {

@@ -3,10 +3,12 @@ package dev.kvserver.console.internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 
 import com.google.protobuf.ByteString;
@@ -38,6 +40,7 @@ import dev.kvserver.proto.inspectpb.QueuesRequest;
 import dev.kvserver.proto.inspectpb.QueuesResponse;
 import dev.kvserver.proto.inspectpb.SearchRequest;
 import dev.kvserver.server.KvInterceptors;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import dev.kvserver.server.options.KvServerOptions;
 
 import static dev.kvserver.console.internal.InspectedServer.bytes;
@@ -211,6 +214,28 @@ class InspectServiceTests {
 					outcome(() -> stub
 						.difference(SINCE_START.toBuilder().setFromRevision(3).setToRevision(4).build()))))
 				.containsOnly("OUT_OF_RANGE: etcdserver: mvcc: required revision is a future revision");
+		}
+	}
+
+	@Test
+	void skippedRevisionsAreRefusedAsByRange(@TempDir Path directory) {
+		KvServerOptions.Builder options = KvServerOptions.builder().dataDirectory(directory).continueRevisions(true);
+		long before;
+		try (InspectedServer server = new InspectedServer(options)) {
+			before = server.put("a", "", 0);
+		}
+		await("a gap").until(() -> EpochHistory.revisionAt(Instant.now()) > before + 10);
+		try (InspectedServer server = new InspectedServer(options)) {
+			long after = server.put("a", "", 0) - 1;
+			InspectGrpc.InspectBlockingStub stub = server.anonymous();
+			LongFunction<List<String>> outcomes = (revision) -> List.of(
+					outcome(() -> stub.children(ALL.toBuilder().setRevision(revision).build())),
+					outcome(() -> stub.difference(SINCE_START.toBuilder().setFromRevision(revision).build())),
+					outcome(() -> stub
+						.difference(SINCE_START.toBuilder().setFromRevision(before).setToRevision(revision).build())));
+			assertThat(LongStream.of(before, after).mapToObj(outcomes).flatMap(List::stream)).containsOnly("OK");
+			assertThat(LongStream.of(before + 1, after - 1).mapToObj(outcomes).flatMap(List::stream))
+				.containsOnly("OUT_OF_RANGE: etcdserver: mvcc: required revision has been compacted");
 		}
 	}
 

@@ -72,7 +72,7 @@ public final class VisibleKeys {
 		if (revision > revision()) {
 			throw EtcdError.FUTURE_REV.exception();
 		}
-		if (revision != 0 && revision < oldestRevision()) {
+		if (revision != 0 && revision < this.view.oldestFor(revision)) {
 			throw EtcdError.COMPACTED.exception();
 		}
 		return (revision != 0) ? revision : revision();
