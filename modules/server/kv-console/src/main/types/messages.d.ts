@@ -18,7 +18,9 @@ type RequestOp =
 	| { request_put: { key: Bytes, value?: Bytes, lease?: string } }
 	| { request_delete_range: Interval };
 type WatchEvent = { type?: 'DELETE', kv: KeyValue };
-type MemberState = { member: { ID: string, name?: string }, healthy?: boolean };
+type MemberState = { member: { ID: string, name?: string, isLearner?: boolean }, healthy?: boolean };
+type Alarm = { alarm: string, memberID?: string };
+type Resource = 'database_bytes' | 'in_use_bytes' | 'quota_bytes' | 'store_heap_bytes' | 'store_heap_max_bytes';
 type Latency = { median_micros?: number, p99_micros?: number };
 type Counter = 'range_count' | 'put_count' | 'delete_count' | 'event_count';
 type UndoStep = { skipped?: string, lease?: string, deadline_millis?: number, companions?: RequestOp[] };
@@ -66,7 +68,10 @@ interface Overview {
 	revision: number;
 	members?: MemberState[];
 	warnings?: string[];
-	alarms?: object[];
+	alarms?: Alarm[];
+	oldest?: object;
+	resources?: Partial<Record<Resource, number>>;
+	backup?: { problems?: string[] };
 	max_txn_ops: number;
 	max_request_bytes: number;
 	activity?: Partial<Record<Counter, number>> & { reads?: Latency, writes?: Latency };
@@ -80,6 +85,10 @@ interface Calls {
 		Header & Totals & { children?: Child[], next?: Bytes },
 	];
 	'inspect/difference': [DifferenceRequest, Header & { differences?: KeyDifference[], next?: Bytes }];
+	'inspect/history': [
+		PageRequest & { before_revision?: number },
+		{ oldest_revision: number, transactions?: Header[] },
+	];
 	'inspect/overview': [{}, Overview];
 	'inspect/queues': [PageRequest, { queues?: Queue[], next?: Bytes }];
 	'inspect/search': [SearchRequest, { matches?: KeyState[], next?: Bytes }];

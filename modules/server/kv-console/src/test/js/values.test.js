@@ -10,6 +10,7 @@ test('the format is guessed from the value and the key', () => {
 	const formats = ['on', '{"a": 1}', '{a', 'a: 1\n', '\xff', '\x01', 'k8s\0'].map((value) => formatOf('a', value));
 	assert.deepEqual(formats, ['text', 'json', 'text', 'yaml', 'hex', 'hex', 'kubernetes']);
 	assert.equal(formatOf('a.json', '{a'), 'json');
+	assert.equal(formatOf('Makefile', 'all:\n\tcc a.c\n'), 'text');
 });
 
 test('a value that is shown and saved stays the same', async () => {

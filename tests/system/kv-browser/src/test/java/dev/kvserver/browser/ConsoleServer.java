@@ -22,6 +22,8 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import org.jspecify.annotations.Nullable;
 
+import static java.util.Objects.requireNonNull;
+
 /** A server in memory with the console, and a client with all permissions. */
 final class ConsoleServer implements AutoCloseable {
 
@@ -41,7 +43,8 @@ final class ConsoleServer implements AutoCloseable {
 	ConsoleServer(KvServerOptions.Builder options, boolean readOnly, int port) {
 		InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
 		this.server = KvServer.open(options.port(PortOptions.builder().addresses(List.of(address)).build()).build());
-		ServerInternals.of(this.server).setHttpModules(new HttpModules(new KvConsole(readOnly).webUi(), List.of()));
+		KvConsole console = requireNonNull(KvConsole.of(this.server.options(), true, readOnly));
+		ServerInternals.of(this.server).setHttpModules(new HttpModules(console.webUi(), List.of()));
 		this.server.listen();
 		this.client = KvClient.builder(this.server.store()).build();
 	}

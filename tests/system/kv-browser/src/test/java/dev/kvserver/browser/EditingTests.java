@@ -107,6 +107,32 @@ class EditingTests {
 	}
 
 	@Test
+	void enterKeepsTheTabsOfAnIndentation() {
+		this.kv.client.put("Makefile", "all:\n\tcc a.c\n    # spaces\n  \tmixed\n\tlast\n");
+		Locator lines = this.tab.show("keys?key=Makefile").editor().locator(".cm-line");
+		lines.nth(4).click();
+		List.of("Home", "Home", "Enter").forEach(this.tab.page.keyboard()::press);
+		for (int line = 3; line >= 0; line--) {
+			lines.nth(line).click();
+			this.tab.page.keyboard().press((line == 3) ? "Shift+Enter" : "Enter");
+			this.tab.page.keyboard().type("x");
+		}
+		save(this.tab);
+		assertThat(this.kv.get("Makefile"))
+			.isEqualTo("all:\nx\n\tcc a.c\n\tx\n    # spaces\n    x\n  \tmixed\n  \tx\n\n\tlast\n");
+	}
+
+	@Test
+	void aClosingBraceIsIndentedWithTheTabsOfItsValue() {
+		this.kv.client.put("a.json", "{\n\t\"a\": {\n\t\t\"b\": 1\n}");
+		this.tab.show("keys?key=a.json").editor().locator(".cm-line").nth(2).click();
+		this.tab.page.keyboard().press("Enter");
+		this.tab.page.keyboard().type("}");
+		save(this.tab);
+		assertThat(this.kv.get("a.json")).isEqualTo("{\n\t\"a\": {\n\t\t\"b\": 1\n\t}\n}");
+	}
+
+	@Test
 	void typingReplacesASelectionOfSeveralLines() {
 		this.kv.client.put("file.yml", "a: 1\nb: 2\n");
 		this.tab.show("keys?key=file.yml").edit("c: 3");

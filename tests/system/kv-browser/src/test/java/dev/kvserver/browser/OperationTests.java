@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
 import com.microsoft.playwright.Locator;
@@ -29,6 +30,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.test.KvTestCluster;
+import dev.kvserver.testing.ChildProcess;
 import dev.kvserver.testing.Waiting;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static dev.kvserver.browser.Tab.expect;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 
 /** Failures of members, maintenance, and proxies. */
 class OperationTests {
@@ -121,6 +124,58 @@ class OperationTests {
 	}
 
 	@Test
+	void keysOffersTheRevisionBeforeOneThatARestartHasSkipped(@TempDir Path directory) {
+		KvServerOptions.Builder options = ConsoleServer.options().dataDirectory(directory);
+		long before;
+		try (ConsoleServer first = new ConsoleServer(options, false)) {
+			IntStream.range(0, 30).forEach((i) -> first.client.put("a", "old"));
+			before = first.client.put("a", "before");
+			Waiting.await("a gap").until(() -> EpochHistory.revisionAt(Instant.now()) > before + 100);
+		}
+		try (ConsoleServer kv = new ConsoleServer(options, false);
+				Tab tab = new Tab(kv.url()).mayFail("inspect/children")) {
+			long restarted = kv.revision();
+			kv.client.put("a", "after");
+			for (String route : List.of("revision=" + (before + 1), "key=a&revision=" + (restarted - 1))) {
+				expect(tab.show("keys?" + route).find(".notice"))
+					.containsText("A restart has skipped revision " + route.replaceFirst(".*=", ""));
+				expect(tab.find(".split")).hasCount(0);
+				tab.find("a:has-text('before the gap')").click();
+				expect(tab.find(".notice")).containsText("This is the store at revision " + before);
+				expect(tab.find(".detail")).containsText("before");
+			}
+			expect(tab.show("keys?revision=" + restarted).row("before")).isVisible();
+			expect(tab.show("keys?revision=" + (restarted + 2)).find(".notice")).containsText("does not exist yet");
+			kv.client.put("a", "later");
+			expect(tab.row("later")).isVisible();
+
+			tab.show("maintenance").press("Compact");
+			tab.field("Oldest revision").fill(Long.toString(restarted - 10));
+			tab.agree("Compact");
+			assertThat(kv.server.status().compactRevision()).isPositive().isLessThan(before);
+			expect(tab.find(".toasts"))
+				.hasText("The history begins at revision " + kv.server.status().compactRevision() + ".");
+		}
+	}
+
+	@Test
+	void theAdviceOfAccessEnablesAuthentication() {
+		try (ConsoleServer kv = new ConsoleServer(); Tab tab = new Tab(kv.url()).mayFail("")) {
+			Locator commands = tab.show("access").find(".notice code:has-text('etcdctl')");
+			for (int left = 3; left > 0; left--) {
+				tab.press("Refresh");
+				expect(commands).hasCount(left);
+				ChildProcess.of(commands.first().innerText().split(" ", -1))
+					.arguments("--endpoints=127.0.0.1:" + kv.server.port())
+					.arguments((left == 3) ? List.of("--new-user-password=root") : List.of())
+					.run()
+					.expect(0);
+			}
+			expect(tab.logIn("root").find(".top")).containsText("root");
+		}
+	}
+
+	@Test
 	void theLeaderIsMovedAndAMemberRemoved() {
 		try (KvTestCluster cluster = KvTestCluster.start(3);
 				Tab tab = new Tab(ConsoleServer.addConsole(cluster.server(cluster.leader())))) {
@@ -159,6 +214,7 @@ class OperationTests {
 				Tab editor = new Tab(kv.url())) {
 			expect(root.logIn("root").find(".notice")).containsText("Changes are not archived");
 			expect(root.find("dt:text('Last verified') + dd")).hasText("never");
+			expect(root.find(".top .state.warn")).hasText("Backup problem");
 			expect(editor.logIn("editor").main()).containsText("Keys you may read");
 			expect(editor.main()).not().containsText("vault");
 
@@ -167,6 +223,7 @@ class OperationTests {
 			expect(root.show("maintenance").find("dt:text('Last verified') + dd")).containsText("s ago");
 			expect(root.find(".card > .facts")).containsText("file:" + blocker);
 			expect(root.find(".notice")).hasCount(0);
+			expect(root.find(".top .state.good")).hasText("Healthy");
 		}
 	}
 
@@ -203,7 +260,7 @@ class OperationTests {
 			kv.client.put("a", "1");
 			long revision = kv.client.put("a", "2");
 			ServerInternals.of(kv.server).controls().alarm(AlarmType.NOSPACE, true, Duration.ofSeconds(30));
-			expect(tab.show("overview").main()).containsText("Delete keys, compact, defragment");
+			expect(tab.show("overview").main()).containsText("delete keys, compact and defragment");
 			tab.show("maintenance").loaded("maintenance");
 			for (String action : List.of("Compact", "Defragment", "Disarm")) {
 				tab.press(action);
@@ -217,6 +274,31 @@ class OperationTests {
 					ConsoleServer.options().dataDirectory(directory).restore(RestoreOptions.of(snapshot)), false)) {
 				assertThat(restored.get("a")).isEqualTo("2");
 			}
+		}
+	}
+
+	@Test
+	void disarmingAStoreThatIsStillFullSaysSo() {
+		StoreOptions small = StoreOptions.builder().quotaBytes(1 << 20).build();
+		try (ConsoleServer kv = new ConsoleServer(ConsoleServer.options().store(small), false);
+				Tab tab = new Tab(kv.url())) {
+			assertThatException()
+				.isThrownBy(() -> IntStream.range(0, 100).forEach((i) -> kv.client.put("a" + i, "x".repeat(20_000))));
+			expect(tab.show("maintenance").find(".notice")).containsText("Then disarm the alarm");
+			expect(tab.main()).not().containsText("autopilot");
+			tab.press("Disarm");
+			tab.agree("Disarm");
+			expect(tab.find(".toasts")).containsText("the store is still full");
+
+			kv.client.deleteAll("a");
+			assertThatException().isThrownBy(() -> kv.client.put("b", "x".repeat(200_000)));
+			expect(tab.find(".revision b")).hasText(Long.toString(kv.revision()));
+			for (String action : List.of("Compact", "Defragment", "Disarm")) {
+				tab.press(action);
+				tab.agree(action);
+			}
+			expect(tab.find(".toasts div").last()).hasText("The alarm is disarmed. It returns if its cause remains.");
+			kv.client.put("b", "x".repeat(200_000));
 		}
 	}
 

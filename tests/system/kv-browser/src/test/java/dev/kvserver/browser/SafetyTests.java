@@ -1,8 +1,12 @@
 package dev.kvserver.browser;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
 import com.microsoft.playwright.BrowserContext;
@@ -15,10 +19,14 @@ import dev.kvserver.client.naming.KvServices;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.testing.Waiting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static dev.kvserver.browser.Tab.expect;
 import static java.util.Objects.requireNonNull;
@@ -60,6 +68,31 @@ class SafetyTests {
 		expect(this.tab.logIn("root").find("kv-chart canvas")).hasCount(2);
 		this.tab.press("Log out");
 		expect(this.tab.find(".frame")).hasCount(0);
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void loggingOutSaysHowLongTheTokenLives(boolean signed, @TempDir Path directory) throws IOException {
+		Path key = Files.writeString(directory.resolve("key"), "k".repeat(32));
+		AuthOptions auth = ConsoleServer.withUsers()
+			.build()
+			.auth()
+			.toBuilder()
+			.token(signed ? "jwt,sign-method=HS256,priv-key=" + key : "simple")
+			.tokenTimeToLive(Duration.ofMinutes(7))
+			.build();
+		try (ConsoleServer own = new ConsoleServer(ConsoleServer.options().auth(auth), false);
+				Tab other = new Tab(own.url())) {
+			other.logIn("root").press("Log out");
+			expect(other.find(".toasts")).containsText(Pattern
+				.compile("stays valid until " + (signed ? ".*\\d\\d:\\d\\d" : "it has not been used for 7 min")));
+			expect(other.find("kv-login form")).isVisible();
+			assertThat(other.find(".toasts")
+				.evaluate("(toasts) => Number(getComputedStyle(toasts).zIndex)"
+						+ " > Number(getComputedStyle(document.querySelector('.cover')).zIndex)"))
+				.as("above the login")
+				.isEqualTo(true);
+		}
 	}
 
 	@Test

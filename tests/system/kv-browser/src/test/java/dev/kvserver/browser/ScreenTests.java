@@ -224,6 +224,20 @@ class ScreenTests {
 	}
 
 	@Test
+	void aPhoneShowsValuesAndAllButtons() {
+		this.tab.page.setViewportSize(360, 760);
+		Locator value = this.tab.show("keys?prefix=orders/").find(".excerpt").first();
+		assertThat(requireNonNull(value.boundingBox()).width).isGreaterThan(120);
+		for (String route : List.of("locks", "leases", "history?view=deleted")) {
+			Locator buttons = this.tab.show(route).loaded(route.split("\\?", -1)[0]).find("td button");
+			assertThat(buttons.all()).as(route)
+				.isNotEmpty()
+				.extracting(Locator::boundingBox)
+				.allMatch((box) -> box.x + box.width < 360);
+		}
+	}
+
+	@Test
 	void revisionsAreShownWholeAndCanBeCopied() {
 		try (ConsoleServer own = new ConsoleServer(); Tab other = new Tab(own.url())) {
 			own.client.put("flags/checkout", "off");

@@ -174,14 +174,28 @@ class UndoTests {
 	}
 
 	@Test
+	void anEmptyFolderLeadsToTheUndoOfItsDeletion() {
+		List.of("app/a", "app/b").forEach((key) -> this.kv.client.put(key, "1"));
+		for (String prefix : List.of("app/", "")) {
+			this.tab.show("keys?prefix=" + prefix).press("Delete");
+			this.tab.field("to confirm").fill(prefix.isEmpty() ? "all keys" : prefix);
+			this.tab.agree("Delete");
+			this.tab.find(".empty a").click();
+			this.tab.press(this.tab.find(".transaction").first(), "Undo");
+			this.tab.agree("Undo");
+			assertThat(this.kv.all("app/")).hasSize(2);
+		}
+	}
+
+	@Test
 	void theTreeOfAnEarlierRevisionCanBeReturnedTo() {
 		long revision = this.kv.client.put("app/old", "1");
 		this.kv.client.delete("app/old");
 		List.of("app/new", "other").forEach((key) -> this.kv.client.put(key, "2"));
 		expect(this.tab.show("keys?revision=2e0").main()).containsText("A revision is a number");
 		expect(this.tab.mayFail("inspect/children").show("keys?revision=1,000").main())
-			.containsText("at revision 1000");
-		expect(this.tab.main()).containsText("This revision is not in the history");
+			.containsText("This revision is not in the history");
+		expect(this.tab.main()).not().containsText("This is the store");
 		this.tab.show("keys?prefix=app/").enter("Revision", " " + revision);
 		expect(this.tab.find(".tree .name")).hasText(new String[] { "All keys", "app/", "old" });
 		this.tab.press("Return to this state");

@@ -3,6 +3,7 @@ package dev.kvserver.console.internal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Set;
@@ -43,11 +44,14 @@ final class ConsoleFiles implements KvHttpHandler {
 
 	private final boolean readOnly;
 
+	private final Duration tokenTimeToLive;
+
 	/** Only has the names of files that exist. */
 	private final Map<String, KvHttpResponse> loaded = new ConcurrentHashMap<>();
 
-	ConsoleFiles(boolean readOnly) {
+	ConsoleFiles(boolean readOnly, Duration tokenTimeToLive) {
 		this.readOnly = readOnly;
+		this.tokenTimeToLive = tokenTimeToLive;
 	}
 
 	@Override
@@ -95,7 +99,8 @@ final class ConsoleFiles implements KvHttpHandler {
 	private ByteString page(String template, String imports) {
 		return ByteString
 			.copyFromUtf8(template.replace("<!-- import map -->", "<script type=\"importmap\">" + imports + "</script>")
-				.replace("data-read-only=\"false\"", "data-read-only=\"" + this.readOnly + '"'));
+				.replace("data-read-only=\"false\"", "data-read-only=\"" + this.readOnly + '"')
+				.replace("data-token-seconds=\"\"", "data-token-seconds=\"" + this.tokenTimeToLive.toSeconds() + '"'));
 	}
 
 	private static @Nullable ByteString read(String name) {

@@ -1,6 +1,7 @@
 package dev.kvserver.console.internal;
 
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
@@ -8,6 +9,7 @@ import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.shared.extension.HttpModules;
 import dev.kvserver.server.internal.shared.extension.KvWebUi;
+import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
@@ -19,8 +21,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param readOnly whether the server refuses changes that are made in the console. This
  * prevents accidents; gRPC and the JSON gateway still accept changes
+ * @param tokenTimeToLive the time after which an unused simple token expires, which users
+ * are told when they log out
  */
-public record KvConsole(boolean readOnly) {
+public record KvConsole(boolean readOnly, Duration tokenTimeToLive) {
 
 	public static final String PATH = "/console/";
 
@@ -35,6 +39,11 @@ public record KvConsole(boolean readOnly) {
 			"etcdserverpb.Cluster/MemberRemove", "etcdserverpb.Cluster/MemberPromote", "etcdserverpb.Maintenance/Alarm",
 			"etcdserverpb.Maintenance/Defragment", "etcdserverpb.Maintenance/Snapshot",
 			"etcdserverpb.Maintenance/MoveLeader", "inspectpb.Inspect/*");
+
+	/** Creates a console for a server whose tokens have the default time to live. */
+	public KvConsole(boolean readOnly) {
+		this(readOnly, AuthOptions.DEFAULTS.tokenTimeToLive());
+	}
 
 	/**
 	 * Applies the defaults to what the user has set. A server is local if it serves HTTP
@@ -58,7 +67,7 @@ public record KvConsole(boolean readOnly) {
 		if (addresses.isEmpty()) {
 			throw new IllegalArgumentException("The console needs an address that serves HTTP");
 		}
-		return new KvConsole((readOnly != null) ? readOnly : !local);
+		return new KvConsole((readOnly != null) ? readOnly : !local, options.auth().tokenTimeToLive());
 	}
 
 	private static boolean isLocal(PortAddress address) {
@@ -72,7 +81,7 @@ public record KvConsole(boolean readOnly) {
 	 * @return the value for {@link HttpModules#webUi()}
 	 */
 	public KvWebUi webUi() {
-		return new KvWebUi(new ConsoleFiles(this.readOnly), METHODS,
+		return new KvWebUi(new ConsoleFiles(this.readOnly, this.tokenTimeToLive), METHODS,
 				this.readOnly ? List.of(KvInterceptors.readOnly()) : List.of());
 	}
 

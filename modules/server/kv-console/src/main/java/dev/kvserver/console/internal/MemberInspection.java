@@ -10,6 +10,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.proto.etcdserverpb.AlarmMember;
+import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.inspectpb.Activity;
 import dev.kvserver.proto.inspectpb.Interval;
 import dev.kvserver.proto.inspectpb.LoadRequest;
@@ -122,9 +124,18 @@ final class MemberInspection {
 				&& StatusReader.hasTwoVoters(this.engine.membership().members());
 		List<String> memberWarnings = twoVoters ? List.of(StatusReader.TWO_VOTERS) : List.of();
 		List<String> clusterWarnings = (autopilotStatus != null) ? autopilotStatus.warnings() : memberWarnings;
-		return Stream.concat(Stream.of(this.engine.healthReason()), clusterWarnings.stream())
+		return Stream
+			.concat(Stream.of(this.engine.healthReason(), spaceRemedy(autopilotStatus != null)),
+					clusterWarnings.stream())
 			.filter((warning) -> !warning.isEmpty())
 			.toList();
+	}
+
+	private String spaceRemedy(boolean autopilot) {
+		List<AlarmMember> alarms = this.engine.alarms().active(AlarmType.NOSPACE);
+		boolean storedForMember = alarms.stream()
+			.anyMatch((alarm) -> alarm.getMemberID() != 0 && this.engine.alarms().isStored(alarm));
+		return alarms.isEmpty() ? "" : SpaceRemedy.of(this.options, autopilot, storedForMember);
 	}
 
 	private void describeKeys(CallerRanges caller, OverviewResponse.Builder response) {

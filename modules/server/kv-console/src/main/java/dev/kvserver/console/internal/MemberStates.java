@@ -1,6 +1,8 @@
 package dev.kvserver.console.internal;
 
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.inspectpb.MemberState;
@@ -13,8 +15,9 @@ import dev.kvserver.server.report.KvServerStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member knows about its cluster. An autopilot asks all members. Without it, only
- * the leader knows about the others.
+ * What a member knows about its cluster. An autopilot asks all members. Without it, the
+ * leader knows who responds to it, and a follower knows to whom it is connected. Members
+ * probe their connections, so those to a frozen member also end.
  */
 final class MemberStates {
 
@@ -23,6 +26,7 @@ final class MemberStates {
 
 	/**
 	 * Sets the fields about the cluster; {@code hasAutopilot} is null without autopilot.
+	 * Adds the warning about missing members that an autopilot would give.
 	 */
 	static void describe(KvServerStatus status, @Nullable KvClusterStatus hasAutopilot, KvFormatStatus formats,
 			OverviewResponse.Builder response) {
@@ -32,6 +36,9 @@ final class MemberStates {
 			.setFormatLevel(formats.level());
 		for (Member member : status.members()) {
 			MemberState.Builder state = (hasAutopilot != null) ? polled(member, hasAutopilot) : known(member, status);
+			if (!state.hasHealthy()) {
+				state.setHealthy(responds(member.getID(), status, formats));
+			}
 			KvBuild build = formats.members().get(member.getID());
 			if (build != null) {
 				state.setBuild(build.version())
@@ -47,8 +54,11 @@ final class MemberStates {
 		else if (hasAutopilot != null) {
 			response.setFailuresTolerated(hasAutopilot.failuresTolerated());
 		}
-		else if (!status.responding().isEmpty()) {
-			response.setFailuresTolerated(failuresTolerated(status));
+		else {
+			response.setFailuresTolerated(failuresTolerated(response.getMembersList()));
+		}
+		if (hasAutopilot == null && !response.getMembersList().stream().allMatch(MemberState::getHealthy)) {
+			response.addWarnings(warning(response.getMembersList(), response.getFailuresTolerated()));
 		}
 	}
 
@@ -73,9 +83,6 @@ final class MemberStates {
 	private static MemberState.Builder known(Member member, KvServerStatus status) {
 		MemberState.Builder state = MemberState.newBuilder().setMember(member);
 		boolean self = member.getID() == status.memberId();
-		if (self || !status.responding().isEmpty()) {
-			state.setHealthy(self || status.responding().contains(member.getID()));
-		}
 		Long lag = status.lags().get(member.getID());
 		if (lag != null || self) {
 			state.setLag((lag != null) ? lag : 0);
@@ -83,14 +90,33 @@ final class MemberStates {
 		return state;
 	}
 
-	private static int failuresTolerated(KvServerStatus status) {
-		List<Long> voters = status.members()
-			.stream()
-			.filter((member) -> !member.getIsLearner())
-			.map(Member::getID)
-			.toList();
-		int responding = (int) voters.stream().filter(status.responding()::contains).count();
+	private static boolean responds(long id, KvServerStatus status, KvFormatStatus formats) {
+		// The build of a member is only known while it is connected.
+		Set<Long> responding = status.responding().isEmpty() ? formats.members().keySet() : status.responding();
+		return id == status.memberId() || responding.contains(id);
+	}
+
+	private static int failuresTolerated(List<MemberState> members) {
+		List<MemberState> voters = members.stream().filter((state) -> !state.getMember().getIsLearner()).toList();
+		int responding = (int) voters.stream().filter(MemberState::getHealthy).count();
 		return Math.max(-1, responding - (voters.size() / 2 + 1));
+	}
+
+	private static String warning(List<MemberState> members, int tolerated) {
+		String missing = members.stream()
+			.filter((state) -> !state.getHealthy())
+			.map(MemberState::getMember)
+			.map((member) -> member.getName().isEmpty() ? String.join(", ", member.getPeerURLsList())
+					: member.getName())
+			.collect(Collectors.joining(", "));
+		String effect = switch (tolerated) {
+			case -1 -> "Writes need a majority of the voting members, and a leader";
+			case 0 -> "The cluster can bear no further failure";
+			case 1 -> "The cluster can bear 1 more failure";
+			default -> "The cluster can bear " + tolerated + " more failures";
+		};
+		return "This member gets no response from " + missing + ". " + effect
+				+ ". Start what is down, or remove it and add a new member if its data is lost";
 	}
 
 }

@@ -15,7 +15,7 @@ import { session } from './core/session.js';
 import { clusterState, serverTitle } from './data/cluster.js';
 import './screens/login.js';
 import { Component } from './ui/component.js';
-import { confirm } from './ui/dialog.js';
+import { confirm, toast } from './ui/dialog.js';
 import { icon } from './ui/icons.js';
 import { badge, empty, notice } from './ui/parts.js';
 
@@ -169,8 +169,12 @@ function closeDialogs() {
 }
 
 function logOut() {
+	const run = () => {
+		toast(`You have logged out. ${session.tokenLifetimes}`);
+		return session.logOut();
+	};
 	if (session.drafts.size === 0) {
-		session.logOut();
+		run();
 		return;
 	}
 	confirm({
@@ -178,7 +182,7 @@ function logOut() {
 		action: 'Discard and log out',
 		danger: true,
 		body: () => html`<p>This discards your unsaved changes of ${count(session.drafts.size, 'key')}.</p>`,
-		run: () => session.logOut(),
+		run,
 	});
 }
 

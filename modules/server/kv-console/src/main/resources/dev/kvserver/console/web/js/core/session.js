@@ -1,6 +1,7 @@
 /** @import { ApiError } from './api.js' */
 import { call, useCredentials } from './api.js';
 import { fromText, toText } from './bytes.js';
+import { duration, time } from './format.js';
 
 const INTERVAL_MILLIS = 1000;
 const TIMEOUT_MILLIS = 8000;
@@ -66,6 +67,18 @@ class Session extends EventTarget {
 		return [...new Set([this.principal, this.overview?.viewer.user])].filter(Boolean).join(' as ');
 	}
 
+	/** Says how long the tokens of this login stay valid without the page. etcd's protocol cannot revoke them. */
+	get tokenLifetimes() {
+		const { token, authorization } = this.#credentials;
+		const idleSeconds = Number(document.documentElement.dataset.tokenSeconds);
+		const idle = `until it has not been used for ${duration(idleSeconds)}`;
+		return [
+			token && `Your token stays valid ${expiryOf(token) ?? idle}.`,
+			authorization?.startsWith('Bearer ')
+				&& `Your bearer token stays valid ${expiryOf(authorization) ?? 'for as long as its issuer allows'}.`,
+		].filter(Boolean).join(' ');
+	}
+
 	/** The overview, for code that only runs after a login. A logout can interrupt such code. */
 	get current() {
 		if (!this.overview) {
@@ -129,7 +142,7 @@ class Session extends EventTarget {
 		if (!/^[!-~]+$/.test(token)) {
 			throw new Error('A token has only ASCII characters, and no spaces.');
 		}
-		const name = subjectOf(token);
+		const name = String(claimsOf(token)?.sub ?? '');
 		await this.#enter({ authorization: `Bearer ${token}`, principal: name || 'token' }, name === this.principal);
 	}
 
@@ -227,16 +240,26 @@ class Session extends EventTarget {
 }
 
 /**
- * The subject of a JSON Web Token, only to show it. Empty for other tokens.
+ * The claims of a JSON Web Token, only to show them. Undefined for other tokens.
  * @param {string} token
+ * @returns {{ sub?: unknown, exp?: unknown } | undefined}
  */
-function subjectOf(token) {
+function claimsOf(token) {
 	try {
 		const claims = atob(token.split('.')[1].replaceAll('-', '+').replaceAll('_', '/'));
-		return String(JSON.parse(toText(claims) ?? '').sub ?? '');
+		return JSON.parse(toText(claims) ?? '');
 	} catch {
-		return '';
+		return undefined;
 	}
+}
+
+/**
+ * As in "until 12:30:00". Undefined if the token does not tell.
+ * @param {string} token
+ */
+function expiryOf(token) {
+	const millis = new Date(1000 * Number(claimsOf(token)?.exp)).getTime();
+	return millis ? `until ${time(millis)}` : undefined;
 }
 
 export const session = new Session();

@@ -2,31 +2,43 @@
 import { printableName } from '../core/bytes.js';
 import { hex } from '../core/format.js';
 
-/** @type {Record<string, string>} */
-const ALARMS = {
-	NOSPACE: 'The quota or the disk is full, so only reads and deletions are accepted. Delete keys, compact, '
-		+ 'defragment each member, and then disarm the alarm. With the autopilot, writes go on while a majority has '
-		+ 'space, and the alarm ends by itself.',
-	CORRUPT: 'The data of this member differs from that of the others, so reads and writes are refused. Replace the '
-		+ 'member or restore a backup, and then disarm the alarm.',
-};
-
-/** @type {Record<string, string>} */
-const ALARMS_WITH_DATABASE = {
-	NOSPACE: 'The quota is reached, so only reads and deletions are accepted. Delete keys and compact, or raise '
-		+ 'kv.server.store.quota (--quota-backend-bytes) in all instances. If only the heap of the store is full, '
-		+ 'raise kv.server.store.jdbc.key-quota (--database-key-quota-bytes). The alarm then ends by itself.',
-	CORRUPT: 'An instance was reported to have other data, so reads and writes are refused. Restart it, which loads '
-		+ 'the data from the database, and then disarm the alarm.',
-};
+/** From this share of a limit on, an alarm that is disarmed soon returns. */
+const FULL_SHARE = 0.9;
 
 /**
- * What an alarm means, and what to do.
+ * What an alarm means, and what to do. The remedy for NOSPACE depends on the settings, so it is among the warnings.
  * @param {Overview} overview
  * @param {string} type
  */
-export function alarmRemedy({ database }, type) {
-	return (database ? ALARMS_WITH_DATABASE : ALARMS)[type];
+export function alarmMeaning({ database }, type) {
+	if (type === 'NOSPACE') {
+		return 'There is no space left, so only reads and deletions are accepted.';
+	}
+	return database
+		? 'An instance was reported to have other data, so reads and writes are refused. Restart it, which loads the '
+			+ 'data from the database, and then disarm the alarm.'
+		: 'The data of this member differs from that of the others, so reads and writes are refused. Replace the '
+			+ 'member or restore a backup, and then disarm the alarm.';
+}
+
+/**
+ * Says what has become of an alarm that was disarmed. Throws an error if it is still there.
+ * @param {Overview} overview one that was read afterwards
+ * @param {Alarm} disarmed
+ */
+export function disarmingOutcome({ alarms = [], resources = {}, oldest }, { alarm, memberID }) {
+	if (alarms.some((each) => each.alarm === alarm && each.memberID === memberID)) {
+		const reason = alarm === 'NOSPACE' ? 'The store is still full' : 'The cause remains';
+		throw new Error(`${reason}, so the alarm stays.`);
+	}
+	// After a compaction, the quota does not count what a defragmentation would release.
+	const bytes = oldest ? resources.in_use_bytes : resources.database_bytes;
+	const full = [[bytes, resources.quota_bytes], [resources.store_heap_bytes, resources.store_heap_max_bytes]]
+		.some(([used = 0, limit = Infinity]) => used >= FULL_SHARE * limit);
+	// The alarm of the autopilot would have ended by itself if there were space.
+	return alarm === 'NOSPACE' && (full || !memberID)
+		? 'The alarm is disarmed, but the store is still full, so it will return.'
+		: 'The alarm is disarmed. It returns if its cause remains.';
 }
 
 /**
@@ -41,15 +53,29 @@ export function serverTitle({ database }) {
  * Returns a tone and a label for the whole cluster.
  * @param {Overview} overview
  */
-export function clusterState({ leader_id: leader, database, alarms, warnings, members = [] }) {
+export function clusterState({ leader_id: leader, database, alarms, warnings, backup, members = [] }) {
 	if (!leader) {
 		return { tone: 'bad', label: database ? 'No database' : 'No leader' };
 	}
 	if (alarms) {
 		return { tone: 'bad', label: 'Alarm' };
 	}
-	const degraded = warnings || members.some(({ healthy }) => healthy === false);
-	return degraded ? { tone: 'warn', label: 'Degraded' } : { tone: 'good', label: 'Healthy' };
+	if (warnings || members.some(({ healthy }) => !healthy)) {
+		return { tone: 'warn', label: 'Degraded' };
+	}
+	return backup?.problems ? { tone: 'warn', label: 'Backup problem' } : { tone: 'good', label: 'Healthy' };
+}
+
+/**
+ * The voting members that the removal of a member leaves, how many of them are down, and how many more can fail. The
+ * last number is negative if the others are no majority.
+ * @param {Overview} overview
+ * @param {string} id
+ */
+export function votersWithout({ members = [] }, id) {
+	const left = members.filter(({ member }) => !member.isLearner && member.ID !== id);
+	const down = left.filter(({ healthy }) => !healthy).length;
+	return { voters: left.length, down, tolerated: Math.floor((left.length - 1) / 2) - down };
 }
 
 /**

@@ -44,7 +44,9 @@ export function formatOf(key, value) {
 	if (/^\s*[[{]/.test(content) && (key.endsWith('.json') || isJson(content))) {
 		return 'json';
 	}
-	return /\.ya?ml$/.test(key) || /^[\w.-]+:( [^\n]*|\r)?\n/.test(content) ? 'yaml' : 'text';
+	// A Makefile begins like YAML, which is never indented with tabs.
+	const likeYaml = /^[\w.-]+:( [^\n]*|\r)?\n/.test(content) && !content.includes('\n\t');
+	return /\.ya?ml$/.test(key) || likeYaml ? 'yaml' : 'text';
 }
 
 /**

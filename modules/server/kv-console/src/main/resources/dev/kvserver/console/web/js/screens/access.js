@@ -29,8 +29,8 @@ class Access extends Screen {
 		const keyField = bytesField('Key', key, 'a key', (next) => go('access', { key: next }));
 		return html`
 			${heading('Access', 'A user has the permissions of all its roles.', refresh)}
-			${session.viewer.user ? nothing : disabledNotice()}
 			${this.#all.render(({ users, roles }) => html`
+				${session.viewer.user ? nothing : disabledNotice(users)}
 				${card('Who can write this key?', accessTo(key, users, roles), keyField)}
 				<div class="columns">${usersCard(users, roles)}${rolesCard(roles, users)}</div>`)}`;
 	}
@@ -52,11 +52,18 @@ async function readAccess(signal) {
 	return all;
 }
 
-function disabledNotice() {
+/** Authentication can only be enabled when the user root exists, and has the role root. */
+function disabledNotice(users) {
+	const root = users.find(({ name }) => name === 'root');
+	const commands = [
+		...(root ? [] : ['user add root']),
+		...(root?.roles.includes('root') ? [] : ['user grant-role root root']),
+		'auth enable',
+	].map((command, i) => html`${i > 0 ? ', then ' : nothing}<code>etcdctl ${command}</code>`);
 	return notice('warn', html`<strong>Authentication is disabled.</strong>
 		<span>Whoever can ${session.principal ? 'log in' : 'connect'} may read and write all keys.
-			Set <code>kv.server.auth.enabled</code>, or run
-			<code>etcdctl auth enable</code>.</span>`);
+			Set <code>kv.server.auth.enabled</code> and <code>kv.server.auth.users.root.password</code>, or run
+			${commands}.</span>`);
 }
 
 function ownRanges() {

@@ -6,14 +6,29 @@ import { html, nothing } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
 import { go, link, revisionOf } from '../core/route.js';
 import { session } from '../core/session.js';
+import { revisionBeforeGap } from '../data/revisions.js';
 import { Screen } from '../ui/component.js';
 import { bytesField, heading, notice } from '../ui/parts.js';
+import { Query } from '../ui/query.js';
 import './keys/folder.js';
 import './keys/key.js';
 import './keys/search.js';
 import './keys/tree.js';
 
 class Keys extends Screen {
+	#checked = new Query(this, {
+		inputs: () => [revisionOf(this.parameters.revision), this.#readablePrefix],
+		version: () => `${session.overview.oldest_revision} ${revisionOf(this.parameters.revision) > session.revision}`,
+		load: async (revision, prefix, signal) => ({
+			beforeGap: revision && await revisionBeforeGap(revision, prefix, signal),
+		}),
+	});
+
+	get #readablePrefix() {
+		const { key, prefix = '' } = this.parameters;
+		return session.overview.key_count < 0 ? key ?? prefix : '';
+	}
+
 	render() {
 		const { separator = '/', revision: typed } = this.parameters;
 		const revision = revisionOf(typed);
@@ -23,12 +38,15 @@ class Keys extends Screen {
 				${session.overview.key_count < 0 ? this.#prefixField() : nothing}
 				${bytesField('Separator', separator, 'none', (next) => this.#change({ separator: next }))}
 				${bytesField('Revision', typed, 'current', (next) => this.#change({ revision: next || undefined }))}`)}
-			${revision ? this.#past(revision) : nothing}
 			${typed && !revision ? notice('warn', 'A revision is a number from 1 on. This is the present.') : nothing}
-			<div class="split">
-				<section class="card side">${revision ? nothing : this.#finder()}${this.#list(place)}</section>
-				<section class="card detail">${this.#detail(place)}</section>
-			</div>`;
+			${revision ? this.#past(place) : this.#split(place)}`;
+	}
+
+	#split(place) {
+		return html`<div class="split">
+			<section class="card side">${place.revision ? nothing : this.#finder()}${this.#list(place)}</section>
+			<section class="card detail">${this.#detail(place)}</section>
+		</div>`;
 	}
 
 	/** A guard refuses the root of the tree and does not tell what it allows, so the user has to name a folder. */
@@ -37,11 +55,17 @@ class Keys extends Screen {
 		return bytesField('Prefix', this.parameters.prefix, 'none', open);
 	}
 
-	#past(revision) {
-		return notice('info', html`
-			<span>This is the store at revision ${revision}. The current one is
-				${session.revision}.</span>
-			<a href=${link('keys', { ...this.parameters, revision: undefined })}>Show the present</a>`);
+	#past(place) {
+		const linkTo = (revision, text) => html`<a href=${link('keys', { ...this.parameters, revision })}>${text}</a>`;
+		const present = linkTo(undefined, 'Show the present');
+		const skipped = (before) => notice('warn', html`
+			<span>A restart has skipped revision ${place.revision}, so the store never had it.</span>
+			${linkTo(before, `Show revision ${before}, before the gap`)}${present}`);
+		const shown = () => [notice('info', html`
+			<span>This is the store at revision ${place.revision}. The current one is ${session.revision}.</span>
+			${present}`), this.#split(place)];
+		return html`${this.#checked.render(({ beforeGap }) => (beforeGap ? skipped(beforeGap) : shown()))}
+			${this.#checked.error ? html`<p>${present}</p>` : nothing}`;
 	}
 
 	#finder() {

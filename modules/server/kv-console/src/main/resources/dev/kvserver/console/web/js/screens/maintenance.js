@@ -3,11 +3,13 @@ import { html, nothing } from 'lit';
 import { printableName } from '../core/bytes.js';
 import { hex, size } from '../core/format.js';
 import { session } from '../core/session.js';
-import { alarmOwner, alarmRemedy, membersByName, serverTitle } from '../data/cluster.js';
+import { alarmMeaning, alarmOwner, membersByName, serverTitle } from '../data/cluster.js';
 import { backupCard, backupProblems } from '../ui/backup.js';
 import { Screen } from '../ui/component.js';
-import { ACTIONS, badge, card, empty, heading, notice, table } from '../ui/parts.js';
+import { ACTIONS, badge, card, empty, heading, notice, table, upOrDown, warnings } from '../ui/parts.js';
 import * as dialogs from './maintenance/dialogs.js';
+
+const MEMBER_COLUMNS = ['Name', 'Role', 'State', 'Peers', 'Id', ACTIONS];
 
 class Maintenance extends Screen {
 	render() {
@@ -18,11 +20,12 @@ class Maintenance extends Screen {
 			return html`${title}<section class="card">${refusal}</section>`;
 		}
 		const alarms = overview.alarms
-			? table(['Alarm', serverTitle(overview), 'Remedy', ACTIONS], overview.alarms.map(alarmRow))
+			? table(['Alarm', serverTitle(overview), 'Meaning', ACTIONS], overview.alarms.map(alarmRow))
 			: html`<p class="more">No alarm is raised.</p>`;
-		const members = table(['Name', 'Role', 'Peers', 'Id', ACTIONS], membersByName(overview).map(memberRow));
+		const members = table(MEMBER_COLUMNS, membersByName(overview).map(memberRow));
 		return html`${title}
 			${session.readOnly ? readOnlyNotice() : nothing}
+			${overview.warnings ? warnings(overview) : nothing}
 			${backupProblems(overview)}
 			<div class="columns ${overview.database ? '' : 'three'}">${tasks(overview)}</div>
 			${backupCard(overview)}
@@ -65,11 +68,11 @@ function button(label, action, enabled = true, kind = '') {
 
 function alarmRow(alarm) {
 	const { overview } = session;
-	return [badge('bad', alarm.alarm), alarmOwner(overview, alarm.memberID), alarmRemedy(overview, alarm.alarm),
+	return [badge('bad', alarm.alarm), alarmOwner(overview, alarm.memberID), alarmMeaning(overview, alarm.alarm),
 		button('Disarm', () => dialogs.disarm(alarm))];
 }
 
-function memberRow({ member }) {
+function memberRow({ member, healthy }) {
 	const { leader_id: leader, members } = session.overview;
 	const role = member.isLearner ? 'learner' : 'follower';
 	const promotion = member.isLearner
@@ -78,9 +81,10 @@ function memberRow({ member }) {
 	return [
 		html`<b>${printableName(member.name) || 'not started'}</b>`,
 		member.ID === leader ? badge('info', 'leader') : badge('', role),
+		upOrDown(healthy),
 		html`<span class="key">${printableName(member.peerURLs?.join(', '))}</span>`,
 		html`<code class="muted">${hex(member.ID)}</code>`,
-		html`${member.ID === leader ? nothing : promotion}
+		html`${healthy && leader && member.ID !== leader ? promotion : nothing}
 			${members.length > 1 ? button('Remove', () => dialogs.remove(member), true, 'risky') : nothing}`,
 	];
 }

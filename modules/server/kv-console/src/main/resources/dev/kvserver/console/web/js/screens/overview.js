@@ -4,11 +4,11 @@ import { count, duration, hex, integer, latency, period, short, size } from '../
 import { link } from '../core/route.js';
 import { session } from '../core/session.js';
 import { describeBudget } from '../data/budgets.js';
-import { alarmOwner, alarmRemedy, memberName, membersByName, serverTitle } from '../data/cluster.js';
+import { alarmMeaning, alarmOwner, memberName, membersByName, serverTitle } from '../data/cluster.js';
 import { backupCard, backupProblems } from '../ui/backup.js';
 import '../ui/chart.js';
 import { Screen } from '../ui/component.js';
-import { badge, bar, card, facts, heading, keyText, notice, numeric, table } from '../ui/parts.js';
+import { badge, bar, card, facts, heading, keyText, notice, numeric, table, upOrDown, warnings } from '../ui/parts.js';
 
 const RATES = [
 	{ label: 'Reads', color: '--series-1', of: (sample) => sample.reads },
@@ -78,14 +78,7 @@ function databaseFacts({ database, leader_id: leader, revision }) {
 
 function alarm({ alarm: type, memberID }) {
 	return notice('bad', html`<strong>Alarm ${type} on ${alarmOwner(session.overview, memberID)}.</strong>
-		<span>${alarmRemedy(session.overview, type)} <a href=${link('maintenance')}>Open Maintenance</a></span>`);
-}
-
-/** Without a leader, the frame already says what matters most, but not why a database fails. */
-function warnings({ warnings: texts, leader_id: leader, database }) {
-	const lines = texts.map((text) => html`<p>${text}</p>`);
-	return notice('warn', leader || database ? html`<div>${lines}</div>`
-		: html`<details><summary>What this member reports</summary>${lines}</details>`);
+		<span>${alarmMeaning(session.overview, type)} <a href=${link('maintenance')}>Open Maintenance</a></span>`);
 }
 
 function tiles(overview) {
@@ -119,13 +112,9 @@ function keysTile({ key_count: keys, data_bytes: bytes, viewer }) {
 }
 
 function toleranceTile({ failures_tolerated: tolerated, members }) {
-	const label = 'Failures tolerated';
-	if (tolerated === undefined) {
-		return tile(label, '?', 'only the leader knows');
-	}
 	const voters = members.filter(({ member }) => !member.isLearner).length;
 	const note = tolerated < 0 ? 'no majority' : `of ${count(voters, 'voting member')}`;
-	return tile(label, integer(Math.max(0, tolerated)), note);
+	return tile('Failures tolerated', integer(Math.max(0, tolerated)), note);
 }
 
 function tile(label, value, note, screen) {
@@ -148,11 +137,10 @@ function backupRow({ archived_revision: revision, problems }) {
 
 function memberRow({ revision, lag, healthy, ...rest }) {
 	const [name, role, ...details] = instanceRow(rest);
-	const state = html`<span class="state ${healthy ? 'good' : 'bad'}"><i></i>${healthy ? 'up' : 'down'}</span>`;
 	return [
 		name,
 		role,
-		healthy === undefined ? '–' : state,
+		upOrDown(healthy),
 		revision || '–',
 		lag === undefined ? '–' : integer(lag),
 		...details,

@@ -2,8 +2,8 @@
 import { defaultKeymap, history, historyKeymap, invertedEffects } from '@codemirror/commands';
 import { json } from '@codemirror/lang-json';
 import { yaml } from '@codemirror/lang-yaml';
-import { bracketMatching, HighlightStyle, indentOnInput, syntaxHighlighting } from '@codemirror/language';
-import { Annotation, EditorState, StateEffect, StateField } from '@codemirror/state';
+import { bracketMatching, HighlightStyle, indentOnInput, indentUnit, syntaxHighlighting } from '@codemirror/language';
+import { Annotation, EditorSelection, EditorState, StateEffect, StateField } from '@codemirror/state';
 import { EditorView, highlightSpecialChars, keymap, lineNumbers } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 import { ReactiveElement } from 'lit';
@@ -85,7 +85,8 @@ class Editor extends ReactiveElement {
 			EditorView.domEventHandlers({ beforeinput: typeOverSelection }),
 			EditorView.lineWrapping,
 			EditorView.updateListener.of((update) => update.docChanged && this.#edited(update)),
-			keymap.of([...defaultKeymap, ...historyKeymap]),
+			keymap.of([{ key: 'Enter', run: keepTabs, shift: keepTabs }, ...defaultKeymap, ...historyKeymap]),
+			/^\t/m.test(this.text) ? indentUnit.of('\t') : [],
 			LANGUAGES[this.format]?.() ?? [],
 			[history(), lineNumbers(), highlightSpecialChars(), bracketMatching(), indentOnInput()],
 			[syntaxHighlighting(COLORS), THEME],
@@ -127,6 +128,23 @@ function follow(ends, transaction) {
 		result = result.replace(after.lineAt(begin).number - 1, removed, inserted.lines - 1, pasted);
 	});
 	return result;
+}
+
+/**
+ * In a value with tabs in its indentation, a new line gets exactly the indentation before the cursor. CodeMirror would
+ * compute one from the column, but tabs and spaces have different meanings in a Makefile.
+ * @param {EditorView} view
+ */
+function keepTabs(view) {
+	const { state } = view;
+	if (state.readOnly || !/^ *\t/m.test(state.doc.toString())) {
+		return false;
+	}
+	view.dispatch(state.changeByRange(({ from, to }) => {
+		const insert = `\n${/^[ \t]*/.exec(state.sliceDoc(state.doc.lineAt(from).from, from))[0]}`;
+		return { changes: { from, to, insert }, range: EditorSelection.cursor(from + insert.length) };
+	}), { userEvent: 'input', scrollIntoView: true });
+	return true;
 }
 
 /** In a shadow root, Firefox would keep a selection that spans several elements, and insert the text before it. */

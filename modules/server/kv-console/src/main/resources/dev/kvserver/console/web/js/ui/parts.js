@@ -38,6 +38,13 @@ export function notice(tone, content) {
 	return html`<div class="notice ${tone}" role="status">${content}</div>`;
 }
 
+/** Without a leader, the frame already says what matters most, but not why a database fails. */
+export function warnings({ warnings: texts, leader_id: leader, database }) {
+	const lines = texts.map((text) => html`<p>${text}</p>`);
+	return notice('warn', leader || database ? html`<div>${lines}</div>`
+		: html`<details><summary>What this member reports</summary>${lines}</details>`);
+}
+
 export function badge(tone, text) {
 	return html`<span class="badge ${tone}">${text}</span>`;
 }
@@ -91,7 +98,8 @@ export const ACTIONS = { title: 'Actions', kind: 'buttons' };
 /** A column is a title, numeric() or ACTIONS. A row is a list of cells. */
 export function table(columns, rows) {
 	const header = (column) => html`<th class=${column.kind ?? ''}><span>${column.title ?? column}</span></th>`;
-	const cell = (content, i) => html`<td class=${columns[i].kind ?? ''}>${content}</td>`;
+	const cell = (content, i) => html`
+		<td class=${columns[i].kind ?? ''} data-title=${columns[i].title ?? columns[i]}>${content}</td>`;
 	return html`<div class="scroll" tabindex="0"><table>
 		<thead><tr>${columns.map(header)}</tr></thead>
 		<tbody>${rows.map((row) => html`<tr>${row.map(cell)}</tr>`)}</tbody>
@@ -146,6 +154,10 @@ export function changeBadge({ created, deleted }) {
 		return badge('bad', 'deleted');
 	}
 	return created ? badge('good', 'created') : badge('info', 'changed');
+}
+
+export function upOrDown(healthy) {
+	return html`<span class="state ${healthy ? 'good' : 'bad'}"><i></i>${healthy ? 'up' : 'down'}</span>`;
 }
 
 /** Links between the views of a screen, as [label, URL, whether it is the current one]. */

@@ -100,11 +100,13 @@ class Folder extends Component {
 		if (this.start) {
 			return [empty('No more keys'), pager(this.place.linkTo({ prefix: this.path }))];
 		}
+		const undo = html`A deletion can be undone in the
+			<a href=${link('history', { prefix: this.path })}>history</a>.`;
 		if (this.path || this.place.revision || !session.viewer.root) {
-			return empty('No keys here', html`Deleted keys can be restored in the
-				<a href=${link('history', { prefix: this.path, view: 'deleted' })}>history</a>.`);
+			return empty('No keys here', undo);
 		}
-		return empty('The store is empty', html`Add a key here, or with <code>etcdctl put greeting hello</code>.`);
+		return empty('The store is empty', html`Add a key here, or with <code>etcdctl put greeting hello</code>.
+			${session.revision > session.overview.oldest_revision ? undo : nothing}`);
 	}
 }
 

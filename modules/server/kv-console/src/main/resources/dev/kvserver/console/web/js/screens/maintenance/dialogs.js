@@ -1,10 +1,10 @@
 /* The dialogs of the maintenance screen. */
-import { html } from 'lit';
+import { html, nothing } from 'lit';
 import { call, stream } from '../../core/api.js';
-import { toArray } from '../../core/bytes.js';
+import { printableName, toArray } from '../../core/bytes.js';
 import { count, integer, size } from '../../core/format.js';
 import { session } from '../../core/session.js';
-import { memberName } from '../../data/cluster.js';
+import { disarmingOutcome, memberName, votersWithout } from '../../data/cluster.js';
 import { confirm } from '../../ui/dialog.js';
 import { download } from '../../ui/parts.js';
 
@@ -47,7 +47,9 @@ export function compact() {
 		alreadyDone: /has been compacted/,
 		run: async (fields) => {
 			await call('kv/compaction', { revision: Number(fields.revision), physical: true });
-			return `The history begins at revision ${Number(fields.revision)}.`;
+			// If a restart has skipped the revision, the store has chosen another one.
+			const { oldest_revision: begin } = await call('inspect/overview');
+			return `The history begins at revision ${begin}.`;
 		},
 	});
 }
@@ -59,8 +61,15 @@ export function defragment(bytes) {
 }
 
 export function disarm({ alarm, memberID }) {
-	ask(`Disarm ${alarm}`, 'Disarm', 'maintenance/alarm', { action: 'DEACTIVATE', alarm, memberID },
-		'Requests are accepted again. If the cause remains, the alarm returns.');
+	confirm({
+		title: `Disarm ${alarm}`,
+		action: 'Disarm',
+		body: () => html`<p>Requests are accepted again. If the cause remains, the alarm returns.</p>`,
+		run: async () => {
+			await call('maintenance/alarm', { action: 'DEACTIVATE', alarm, memberID });
+			return disarmingOutcome(await call('inspect/overview'), { alarm, memberID });
+		},
+	});
 }
 
 export function promote({ ID }) {
@@ -73,18 +82,29 @@ export function moveLeader({ ID }) {
 	const { leader_id: leader, member_id: self } = session.overview;
 	const effect = leader === self
 		? 'Writes wait for a moment meanwhile.'
-		: `Only the leader can hand over. Open the console of ${nameOf(leader)}.`;
+		: html`Only the leader can hand over. Open the console of ${nameOf(leader)}${addressOf(leader)}.`;
 	ask(`Make ${nameOf(ID)} the leader`, 'Make leader', 'maintenance/transfer-leadership', { targetID: ID }, effect,
 		{ ready: () => leader === self });
 }
 
 export function remove({ ID }) {
-	const left = session.overview.members.filter(({ member }) => !member.isLearner && member.ID !== ID).length;
-	const tolerated = Math.floor((left - 1) / 2);
-	const effect = `This leaves ${count(left, 'voting member')}, of which ${integer(tolerated)} can fail. The member `
-		+ 'cannot return with its data. With the autopilot, an instance that should vote joins again as a new member.';
+	const { voters, down, tolerated } = votersWithout(session.overview, ID);
+	const absent = down > 0 ? `${integer(down)} ${down === 1 ? 'is' : 'are'} down` : '';
+	const effect = tolerated < 0
+		? `This would leave ${count(voters, 'voting member')}${absent && `, of which ${absent}`}, so the cluster would `
+			+ 'have no majority. First start or remove the members that are down.'
+		: `This leaves ${count(voters, 'voting member')}, of which ${absent && `${absent} and `}${integer(tolerated)} `
+			+ `${absent && 'more '}can fail. The member cannot return with its data. With the autopilot, an instance `
+			+ 'that should vote joins again as a new member.';
 	ask(`Remove ${nameOf(ID)}`, 'Remove', 'cluster/member/remove', { ID }, effect,
-		{ danger: true, typed: nameOf(ID), alreadyDone: /member not found/ });
+		{ danger: true, typed: nameOf(ID), ready: () => tolerated >= 0, alreadyDone: /member not found/ });
+}
+
+/** Only an address for browsers becomes a link. */
+function addressOf(id) {
+	const urls = session.overview.members.find(({ member }) => member.ID === id)?.member.clientURLs;
+	const url = urls?.find((each) => /^https?:\/\//.test(each));
+	return url ? html` at <a href="${url}/console/#/maintenance">${printableName(url)}</a>` : nothing;
 }
 
 function nameOf(id) {
