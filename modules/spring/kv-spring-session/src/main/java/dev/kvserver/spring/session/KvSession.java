@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
+import com.google.common.collect.Comparators;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.BlockingCall;
@@ -140,15 +141,23 @@ public final class KvSession implements Session {
 	@Override
 	public String changeSessionId() {
 		String changed = this.store.settings().ids().generate();
-		boolean isStored;
 		synchronized (this) {
 			this.id = changed;
-			isStored = !this.saved.isDone() || this.saved.join().stored() != null;
 		}
-		if (this.flushMode != null && isStored) {
+		if (this.flushMode != null && isStored()) {
 			KvSessionRepository.await(this::save);
 		}
 		return changed;
+	}
+
+	/** Whether the session was read from the store, has been saved or is being saved. */
+	synchronized boolean isStored() {
+		return !this.saved.isDone() || this.saved.join().stored() != null;
+	}
+
+	/** Returns the session as it was read, as an object whose changes are never saved. */
+	KvSession copy() {
+		return new KvSession(this.store, this.first);
 	}
 
 	@Override
@@ -264,6 +273,12 @@ public final class KvSession implements Session {
 	@Override
 	public synchronized Instant getLastAccessedTime() {
 		return this.lastAccess;
+	}
+
+	/** Returns the latest time at which the last access can have been. */
+	synchronized Instant latestAccess() {
+		Instant covered = this.accessed.truncatedTo(ChronoUnit.SECONDS).plusMillis(999);
+		return Comparators.max(this.lastAccess, Comparators.min(covered, this.store.now()));
 	}
 
 	/**

@@ -14,6 +14,8 @@ import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import dev.kvserver.spring.boot.internal.support.ConditionalOnKvProperty;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import jakarta.servlet.DispatcherType;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -30,11 +32,13 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.session.autoconfigure.SessionAutoConfiguration;
 import org.springframework.boot.session.autoconfigure.SessionTimeout;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 import org.springframework.session.FlushMode;
 import org.springframework.session.IndexResolver;
@@ -46,6 +50,9 @@ import org.springframework.session.SessionRepository;
 import org.springframework.session.UuidSessionIdGenerator;
 import org.springframework.session.config.annotation.web.http.SpringHttpSessionConfiguration;
 import org.springframework.session.config.annotation.web.server.SpringWebSessionConfiguration;
+import org.springframework.session.web.http.CookieHttpSessionIdResolver;
+import org.springframework.session.web.http.CookieSerializer;
+import org.springframework.session.web.http.HttpSessionIdResolver;
 import org.springframework.util.StringUtils;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -149,9 +156,37 @@ public final class KvSessionAutoConfiguration {
 			return new KvSessionRepository(store, properties.getFlushMode());
 		}
 
+		/** The names of the parameters select the same beans as in Spring Session. */
 		@Bean
-		RegisteredListeners kvSessionRegisteredListeners(ConfigurableApplicationContext context) {
-			return new RegisteredListeners(context);
+		HttpSessions kvHttpSessions(KvSessionRepository repository, ConfigurableApplicationContext context,
+				@Nullable HttpSessionIdResolver httpSessionIdResolver, @Nullable CookieSerializer cookieSerializer) {
+			CookieHttpSessionIdResolver cookies = new CookieHttpSessionIdResolver();
+			if (cookieSerializer != null) {
+				cookies.setCookieSerializer(cookieSerializer);
+			}
+			return new HttpSessions(repository, Objects.requireNonNullElse(httpSessionIdResolver, cookies), context);
+		}
+
+		@Bean
+		static SpringSessionPostProcessor kvSessionPostProcessor(BeanFactory beans) {
+			return new SpringSessionPostProcessor(beans);
+		}
+
+		@Bean
+		FilterRegistrationBean<ForwardFilter> kvSessionForwardFilter() {
+			FilterRegistrationBean<ForwardFilter> registration = new FilterRegistrationBean<>(new ForwardFilter());
+			registration.setDispatcherTypes(DispatcherType.FORWARD);
+			registration.addUrlPatterns("/*");
+			// A forward to a servlet's name matches no path.
+			registration.addServletNames("*");
+			registration.setOrder(Ordered.HIGHEST_PRECEDENCE);
+			return registration;
+		}
+
+		@Bean
+		@ConditionalOnClass(name = "org.springframework.boot.web.server.servlet.WebListenerRegistrar")
+		WebListenerCheck kvSessionWebListenerCheck(ConfigurableApplicationContext context) {
+			return new WebListenerCheck(context);
 		}
 
 		@Bean

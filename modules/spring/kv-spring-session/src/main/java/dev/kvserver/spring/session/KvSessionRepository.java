@@ -39,6 +39,7 @@ public class KvSessionRepository implements FindByIndexNameSessionRepository<KvS
 	@Override
 	public KvSession createSession() {
 		KvSession session = KvSession.create(this.store, this.flushMode);
+		RepositoryCall.current().created(session);
 		if (this.flushMode == FlushMode.IMMEDIATE) {
 			save(session);
 		}
@@ -63,8 +64,11 @@ public class KvSessionRepository implements FindByIndexNameSessionRepository<KvS
 		try {
 			StoredSession stored = await(() -> actuator ? briefly(this.store.find(id)) : this.store.find(id));
 			KvSession session = (stored != null) ? new KvSession(this.store, stored, this.flushMode) : null;
-			if (session != null && actuator) {
-				session.markAsReadByActuator();
+			if (session != null) {
+				RepositoryCall.current().found(session);
+				if (actuator) {
+					session.markAsReadByActuator();
+				}
 			}
 			return session;
 		}
@@ -84,7 +88,9 @@ public class KvSessionRepository implements FindByIndexNameSessionRepository<KvS
 
 	@Override
 	public void deleteById(String id) {
-		await(() -> this.store.delete(id));
+		if (await(() -> this.store.delete(id))) {
+			RepositoryCall.current().deleted();
+		}
 	}
 
 	@Override

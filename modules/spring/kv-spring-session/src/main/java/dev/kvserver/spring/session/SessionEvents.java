@@ -133,7 +133,7 @@ final class SessionEvents implements RevisionPartListener {
 					if (prefix.equals(this.store.keys().announcementPrefix()) && session.hasAssignments()
 							&& !this.reportedChange.getAndSet(true)) {
 						logger.error("A listener has changed a new session, but only gets a copy, which is not stored. "
-								+ "Set the timeout in 'server.servlet.session.timeout', and attributes in a filter");
+								+ "In a servlet application, make the change in an HttpSessionListener");
 					}
 				}
 			}

@@ -3,11 +3,7 @@ package dev.kvserver.spring.session;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
-import jakarta.servlet.http.HttpSessionEvent;
-import jakarta.servlet.http.HttpSessionListener;
-import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -32,8 +28,8 @@ import org.springframework.util.ClassUtils;
 final class SessionListeners {
 
 	/**
-	 * The listener that Spring Session always registers to call the
-	 * {@code HttpSessionListener}s.
+	 * The listener that Spring Session always registers. It has nobody to call, since
+	 * {@link HttpSessions} calls the {@code HttpSessionListener}s.
 	 */
 	private static final String ADAPTER = "org.springframework.session.web.http.SessionEventHttpSessionListenerAdapter";
 
@@ -91,8 +87,7 @@ final class SessionListeners {
 
 	private static boolean existIn(AbstractApplicationContext context, Class<?> event) {
 		return find(context, event).stream()
-			.anyMatch((listener) -> listener.name().equals(ADAPTER)
-					? hasSecondAdapter(context) || ServletApi.hasListeners(context, event)
+			.anyMatch((listener) -> listener.name().equals(ADAPTER) ? hasSecondAdapter(context)
 					: !listener.forAllEvents() || !UNCONCERNED.matcher(listener.name()).matches());
 	}
 
@@ -148,24 +143,6 @@ final class SessionListeners {
 	 * @param forAllEvents whether it accepts events of any type
 	 */
 	private record Listener(String name, boolean forAllEvents) {
-	}
-
-	/** A separate class, since a reactive application lacks the Servlet API. */
-	private static final class ServletApi {
-
-		/** The adapter also gets the beans of parent contexts. */
-		static boolean hasListeners(ApplicationContext context, Class<?> event) {
-			return Stream.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(context, HttpSessionListener.class))
-				.anyMatch((name) -> event != SessionCreatedEvent.class || !ignoresCreation(context.getType(name)));
-		}
-
-		/** Whether a class has kept the empty default method for new sessions. */
-		private static boolean ignoresCreation(@Nullable Class<?> type) {
-			return type != null && !type.isInterface()
-					&& ClassUtils.getMethod(ClassUtils.getUserClass(type), "sessionCreated", HttpSessionEvent.class)
-						.getDeclaringClass() == HttpSessionListener.class;
-		}
-
 	}
 
 }

@@ -361,8 +361,10 @@ final class SessionStore {
 		return CompletableFuture.failedFuture(failure);
 	}
 
-	CompletableFuture<?> delete(String id) {
-		return inTurn(id, (conflicts) -> find(id).thenCompose((current) -> delete(current, conflicts)));
+	/** The result is whether the session existed. */
+	CompletableFuture<Boolean> delete(String id) {
+		return inTurn(id, (conflicts) -> find(id)
+			.thenCompose((current) -> delete(current, conflicts).thenApply((none) -> current != null)));
 	}
 
 	private CompletableFuture<@Nullable StoredSession> delete(@Nullable StoredSession current, Conflicts conflicts) {

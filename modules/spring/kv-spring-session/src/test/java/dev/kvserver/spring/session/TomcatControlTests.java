@@ -76,12 +76,11 @@ class TomcatControlTests {
 			Visitors registered = application.getBean(Application.class).registered;
 			List<Browser> browsers = Stream.generate(() -> new Browser(application)).limit(3).toList();
 			browsers.forEach((browser) -> browser.get("/add?item=tea").join());
-			await("three visitors").until(() -> bean.count.get() == 3 && registered.count.get() == 3);
+			assertThat(List.of(bean.count.get(), registered.count.get())).containsOnly(3);
 			browsers.forEach((browser) -> browser.get("/leave").join());
 			await("no visitor").until(() -> bean.count.get() == 0 && registered.count.get() == 0);
 			browsers.forEach(Browser::close);
-			assertThat(output.getAll().lines().filter((line) -> line.contains("A listener has changed a new session")))
-				.hasSize(property.equals(STORE) ? 1 : 0);
+			assertThat(output.getAll()).doesNotContain("A listener has changed a new session");
 		}
 	}
 

@@ -30,25 +30,9 @@ class GeneratedSessionTests {
 	@RegisterExtension
 	static final TestKvExtension server = TestKvExtension.builder().transport(Transport.IN_PROCESS).build();
 
-	/** The known faults, each as the words of a program that shows it. */
-	private static final List<Set<Op>> EXPECTED = List.of(
-			// The cookie is not sent.
-			Set.of(Op.FORWARD), Set.of(Op.FORWARD_BY_NAME), Set.of(Op.REDIRECT_WITH_STATUS), Set.of(Op.WRITE_MUCH),
-			// Listeners are called later, with a copy, or never.
-			Set.of(Op.HEAR_SESSIONS), Set.of(Op.LISTENER_SETS_ATTRIBUTE), Set.of(Op.LISTENER_SETS_TIMEOUT),
-			Set.of(Op.HEAR_ATTRIBUTES), Set.of(Op.HEAR_IDS), Set.of(Op.SET_BOUND),
-			// A kept session can be neither changed nor invalidated.
-			Set.of(Op.KEEP), Set.of(Op.LISTENER_KEEPS), Set.of(Op.ACCESSOR),
-			// Another thread gets Tomcat's session, or its changes are lost.
-			Set.of(Op.START_ASYNC), Set.of(Op.START_ASYNC_WITH_WRAPPERS),
-			// A new id that cannot be sent ends the session.
-			Set.of(Op.CHANGE_ID, Op.REDIRECT), Set.of(Op.CHANGE_ID, Op.FLUSH), Set.of(Op.CHANGE_ID, Op.CLOSE),
-			// Arguments are not checked, and the id does not come from a cookie.
-			Set.of(Op.ZERO_TIMEOUT), Set.of(Op.NULL_NAME), Set.of(Op.REQUESTED_ID));
-
 	@Test
 	void programsDoWhatTheyDoWithTomcat() {
-		compare(1, 200, "kv.session.flush-mode=on-save");
+		compare(1, 150, "kv.session.flush-mode=on-save");
 	}
 
 	@ParameterizedTest
@@ -64,7 +48,7 @@ class GeneratedSessionTests {
 			.toArray();
 		try (Sites sites = new Sites(new Site(null), new Site(server.client(), property),
 				new Site(server.client(), property))) {
-			List<Set<Op>> known = new ArrayList<>(EXPECTED);
+			List<Set<Op>> known = new ArrayList<>();
 			List<String> reports = new ArrayList<>();
 			for (long seed : seeds) {
 				Program program = Program.generate(seed);

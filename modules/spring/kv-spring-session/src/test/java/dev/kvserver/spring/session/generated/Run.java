@@ -96,8 +96,8 @@ final class Run {
 
 	/**
 	 * Allowed: other instances hear of a session later, and not at all if it has ended
-	 * before it was stored. So each listener must hear as many ends as Tomcat's lacks for
-	 * its beginnings, nothing twice, and all about a session of two requests.
+	 * before it was stored. So a listener must count as many open sessions as Tomcat's,
+	 * hear nothing twice, and hear all about a session of two requests.
 	 */
 	private void checkThatSessionsStillWork() {
 		awaitEvents();

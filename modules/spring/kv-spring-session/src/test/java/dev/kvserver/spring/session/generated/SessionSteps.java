@@ -89,7 +89,6 @@ final class SessionSteps {
 				session.getServletContext().getContextPath());
 	}
 
-	/** Allowed: nothing is unbound at the end of a session. */
 	static boolean hasEnded(HttpSession session) {
 		try {
 			session.getCreationTime();
@@ -112,10 +111,12 @@ final class SessionSteps {
 			report("valueUnbound", event);
 		}
 
+		/** Tomcat leaves the value out of the event if it was replaced. */
 		private void report(String call, HttpSessionBindingEvent event) {
+			// Allowed: nothing is unbound at the end of a session.
 			if (Trace.CURRENT.isBound() && !hasEnded(event.getSession())) {
 				Trace.CURRENT.get()
-					.add("%s %s=%s, session has %s".formatted(call, event.getName(), event.getValue(),
+					.add("%s %s=%s, session has %s".formatted(call, event.getName(), this.value,
 							event.getSession().getAttribute(event.getName())));
 			}
 		}

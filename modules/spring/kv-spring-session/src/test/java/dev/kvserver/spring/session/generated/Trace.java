@@ -20,7 +20,7 @@ final class Trace {
 
 	private final Map<String, String> ids = new HashMap<>();
 
-	private int values;
+	private int steps;
 
 	Trace(Set<Op> words) {
 		this.words = words;
@@ -39,8 +39,13 @@ final class Trace {
 		return (id != null) ? this.ids.computeIfAbsent(id, (key) -> "#" + (this.ids.size() + 1)) : "none";
 	}
 
+	synchronized void beginStep() {
+		this.steps++;
+	}
+
+	/** Returns a value that no other step has. */
 	synchronized String newValue() {
-		return "v" + ++this.values;
+		return "v" + this.steps;
 	}
 
 	synchronized List<String> lines() {

@@ -57,12 +57,17 @@ final class Visit {
 	 */
 	void runOutside(HttpSession session, boolean refused) {
 		this.steps.forEachRemaining((step) -> {
-			// Allowed: attributes are copies, and the request that saves them is over.
-			boolean needsRequest = step.op() == Op.CHANGE_IN_PLACE || step.op() == Op.SET_AGAIN;
-			if (step.op().usesOnlyASession() && step.op() != Op.ZERO_TIMEOUT && !needsRequest) {
+			boolean skipped = switch (step.op()) {
+				// Allowed: an attribute is a copy, which no request is there to save.
+				case CHANGE_IN_PLACE, SET_AGAIN, ZERO_TIMEOUT -> true;
+				// Allowed: this throws, too, if the id is gone, since it may have
+				// changed.
+				case TIMEOUT, NO_TIMEOUT -> refused || SessionSteps.hasEnded(session);
+				default -> !step.op().usesOnlyASession();
+			};
+			if (!skipped) {
 				ScopedValue.where(Trace.CURRENT, this.trace).run(() -> attempt(step, () -> {
-					// Allowed: with an id that is gone, even setting the timeout fails.
-					if (refused || (this.site.isControl() && SessionSteps.hasEnded(session))) {
+					if (refused) {
 						throw new IllegalStateException();
 					}
 					return this.sessionSteps.run(step, session);
@@ -93,6 +98,7 @@ final class Visit {
 	}
 
 	private void attempt(Step step, Callable<@Nullable Object> action) {
+		this.trace.beginStep();
 		try {
 			Object observed = action.call();
 			if (observed != null) {
