@@ -91,8 +91,9 @@ final class CacheKeys {
 	private CacheKeys() {
 	}
 
+	/** Each change calls this first, so a key that is refused here changes nothing. */
 	static EntryId id(Object key) {
-		String text = textOrUnknown(key);
+		String text = textOrUnknown(requireNonNull(key, "The key of a cache entry must not be null"));
 		if (text.contains(UNKNOWN)) {
 			return EntryId.local(key);
 		}

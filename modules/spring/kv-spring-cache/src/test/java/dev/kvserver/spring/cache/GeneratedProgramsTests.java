@@ -34,8 +34,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 class GeneratedProgramsTests {
 
 	/** The kinds of differences that are known faults. */
-	private static final Set<String> EXPECTED = Set.of("fails with AssertionError", "fails with NullPointerException",
-			"lost put in a callback", "lost put in a transaction", "lost put outside of transactions");
+	private static final Set<String> EXPECTED = Set.of("lost put in a callback", "lost put in a transaction",
+			"lost put outside of transactions");
 
 	@ParameterizedTest(name = "shared: {0}")
 	@ValueSource(booleans = { false, true })
