@@ -2,7 +2,10 @@ package com.example.caches;
 
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
@@ -16,10 +19,15 @@ import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportResource;
+import org.springframework.data.domain.Page;
+import org.springframework.data.domain.PageImpl;
+import org.springframework.data.domain.PageRequest;
 import org.springframework.security.authentication.ProviderManager;
 import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
 import org.springframework.security.authentication.dao.DaoAuthenticationProvider;
@@ -32,7 +40,9 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 
 /**
  * What applications expect of Redis's caches. Redis can store a value after its method
@@ -53,7 +63,29 @@ class CachesControlTests {
 
 	@Test
 	void cachedUserLogsInRepeatedly() {
-		DaoAuthenticationProvider provider = new DaoAuthenticationProvider(this.service);
+		assertLogsInRepeatedly(this.service);
+	}
+
+	@Test
+	void usersInCachedCollectionsLogInRepeatedly() {
+		assertLogsInRepeatedly((name) -> this.service.users(name).getFirst());
+		assertLogsInRepeatedly((name) -> this.service.pageOfUsers(name).getContent().getFirst());
+		assertLogsInRepeatedly((name) -> this.service.usersByRole(name).values().iterator().next()[0]);
+	}
+
+	@Test
+	void usersInACollectionThatCannotBeCopiedAreRefused(@Autowired CacheManager caches) {
+		Cache users = requireNonNull(caches.getCache("users"));
+		Collection<UserDetails> view = new HashMap<>(Map.of(this.id, this.service.loadUserByUsername(this.id)))
+			.values();
+		assertThatException().isThrownBy(() -> users.put("view " + this.id, view))
+			.withStackTraceContaining("NotSerializableException");
+		users.put("view " + this.id, new ArrayList<>(view));
+		repeatUntil((attempt) -> users.get("view " + this.id) != null);
+	}
+
+	private void assertLogsInRepeatedly(UserDetailsService users) {
+		DaoAuthenticationProvider provider = new DaoAuthenticationProvider(users);
 		provider.setPasswordEncoder(PASSWORDS);
 		ProviderManager logins = new ProviderManager(provider);
 		for (int i = 0; i < 3; i++) {
@@ -130,6 +162,21 @@ class CachesControlTests {
 		@Cacheable("users")
 		public UserDetails loadUserByUsername(String name) {
 			return User.withUsername(name).password(PASSWORDS.encode("secret")).build();
+		}
+
+		@Cacheable(cacheNames = "users", key = "'list ' + #name")
+		public List<UserDetails> users(String name) {
+			return List.of(loadUserByUsername(name));
+		}
+
+		@Cacheable(cacheNames = "users", key = "'page ' + #name")
+		public Page<UserDetails> pageOfUsers(String name) {
+			return new PageImpl<>(users(name), PageRequest.ofSize(1), 1);
+		}
+
+		@Cacheable(cacheNames = "users", key = "'roles ' + #name")
+		public Map<String, UserDetails[]> usersByRole(String name) {
+			return Map.of("admin", new UserDetails[] { loadUserByUsername(name) });
 		}
 
 		@Cacheable(cacheNames = "local", key = "#id")

@@ -15,14 +15,6 @@ import org.springframework.util.ClassUtils;
  */
 record CacheFormat(String namePrefix, KvCodec<Object> codec, boolean copiesAll, boolean allowsNull) {
 
-	private static final ClassLoader LOADER = CacheFormat.class.getClassLoader();
-
-	private static final String CREDENTIALS = "org.springframework.security.core.CredentialsContainer";
-
-	/** Spring Security erases the password of such an object after each login. */
-	private static final @Nullable Class<?> CREDENTIALS_TYPE = ClassUtils.isPresent(CREDENTIALS, LOADER)
-			? ClassUtils.resolveClassName(CREDENTIALS, LOADER) : null;
-
 	/** Returns a format with Java's serialization. */
 	static CacheFormat serializing(String namePrefix, boolean allowsNull) {
 		return new CacheFormat(namePrefix, new KvSerialization(ClassUtils.getDefaultClassLoader()), true, allowsNull);
@@ -40,8 +32,20 @@ record CacheFormat(String namePrefix, KvCodec<Object> codec, boolean copiesAll, 
 			throw new IllegalArgumentException("The settings for Redis do not allow null in this cache. "
 					+ "Add unless = \"#result == null\" to the annotation");
 		}
-		boolean copies = this.copiesAll || (CREDENTIALS_TYPE != null && CREDENTIALS_TYPE.isInstance(value));
-		return (value != null && copies) ? new EncodedValue(this.codec, this.codec.encode(value)) : value;
+		if (value == null || !(this.copiesAll || Credentials.areIn(value))) {
+			return value;
+		}
+		try {
+			return new EncodedValue(this.codec, this.codec.encode(value));
+		}
+		catch (IllegalArgumentException ex) {
+			if (this.copiesAll) {
+				throw ex;
+			}
+			throw new IllegalArgumentException("A cache copies each value with a CredentialsContainer, since Spring "
+					+ "Security erases its password. Use a collection that can be serialized, such as an ArrayList. "
+					+ ex.getMessage(), ex);
+		}
 	}
 
 }
