@@ -9,7 +9,7 @@
 	</parent>
 	<artifactId>kv-coexistence</artifactId>
 	<name>KV Server beside other libraries</name>
-	<description>Tests with an older gRPC starter, a provider of JCache, another SOFAJRaft and Disruptor 4</description>
+	<description>Tests with an older gRPC starter, two providers of JCache, another SOFAJRaft and Disruptor 4</description>
 
 	<properties>
 		<maven.deploy.skip>true</maven.deploy.skip>
@@ -29,6 +29,12 @@
 		<dependency>
 			<groupId>com.github.ben-manes.caffeine</groupId>
 			<artifactId>jcache</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.ehcache</groupId>
+			<artifactId>ehcache</artifactId>
+			<classifier>jakarta</classifier>
 			<scope>test</scope>
 		</dependency>
 		<dependency>

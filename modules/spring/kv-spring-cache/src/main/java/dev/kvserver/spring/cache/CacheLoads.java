@@ -73,6 +73,14 @@ final class CacheLoads {
 		this.locks = locks;
 	}
 
+	/** Lets the values that are stored from now on expire no later than after a time. */
+	void shortenTimeToLive(Duration time) {
+		this.copy.shortenTimeToLive(time);
+		if (this.shared != null) {
+			this.shared.setTimeToLive(time);
+		}
+	}
+
 	/** Returns the ID of a key, and warns if a shared cache cannot share its value. */
 	EntryId id(Object key) {
 		EntryId id = CacheKeys.id(key);

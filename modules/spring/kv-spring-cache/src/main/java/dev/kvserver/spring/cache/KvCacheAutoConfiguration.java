@@ -74,6 +74,11 @@ public final class KvCacheAutoConfiguration {
 	}
 
 	@Bean
+	ProviderExpiries kvCacheProviderExpiries(ApplicationContext context) {
+		return new ProviderExpiries(context);
+	}
+
+	@Bean
 	CacheCatchUp kvCacheCatchUp(ObjectProvider<KvCacheManager> managers) {
 		return new CacheCatchUp(managers);
 	}

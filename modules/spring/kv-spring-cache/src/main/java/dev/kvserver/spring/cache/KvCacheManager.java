@@ -96,6 +96,8 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 
 	private volatile Function<String, CacheFormat> formats;
 
+	private volatile Function<String, @Nullable Duration> expiries = (name) -> null;
+
 	/**
 	 * Creates a manager, even if the store is unavailable.
 	 * @param client the client, which is not closed with the manager
@@ -176,6 +178,25 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 		this.formats = formats;
 	}
 
+	/**
+	 * Shortens the time to live of present and later caches that have none of their own.
+	 * @param expiries returns the expiry that another provider has for a cache
+	 */
+	void adoptExpiries(Function<String, @Nullable Duration> expiries) {
+		this.expiries = expiries;
+		this.caches.forEach((name, cache) -> cache.parts().loads().shortenTimeToLive(timeToLive(name)));
+	}
+
+	private Duration timeToLive(String name) {
+		Duration own = this.properties.settingsOf(name).getTimeToLive();
+		if (own != null) {
+			return own;
+		}
+		Duration common = this.properties.getTimeToLive();
+		Duration adopted = this.expiries.apply(name);
+		return (adopted != null && adopted.compareTo(common) < 0) ? ProviderSettings.clamp(adopted) : common;
+	}
+
 	/** Sets the handler of failures that Spring's interceptor cannot catch. */
 	void setErrorHandler(Supplier<CacheErrorHandler> errorHandler) {
 		this.errorHandler = errorHandler;
@@ -206,7 +227,7 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 
 	private CoherentCache create(String name) {
 		Settings settings = this.properties.settingsOf(name);
-		Duration timeToLive = requireNonNullElse(settings.getTimeToLive(), this.properties.getTimeToLive());
+		Duration timeToLive = timeToLive(name);
 		long maxEntries = requireNonNullElse(settings.getMaxEntries(), this.properties.getMaxEntries());
 		boolean shares = requireNonNullElse(settings.getShared(), this.properties.isShared());
 		boolean copies = shares || requireNonNullElse(settings.getCopyValues(), this.properties.isCopyValues());

@@ -39,7 +39,7 @@ final class NearCache {
 
 	private final KvTimer timer;
 
-	private final long timeToLiveNanos;
+	private volatile long timeToLiveNanos;
 
 	private final long maxEntries;
 
@@ -233,6 +233,15 @@ final class NearCache {
 		this.history.clear();
 		this.clearedAt = 0;
 		this.localClearedAt = 0;
+	}
+
+	/** Removes the present entries if the time is shorter than theirs. */
+	synchronized void shortenTimeToLive(Duration time) {
+		long nanos = TimeUnit.NANOSECONDS.convert(time);
+		if (nanos < this.timeToLiveNanos) {
+			this.timeToLiveNanos = nanos;
+			removeIf((entry) -> true);
+		}
 	}
 
 	long maxEntries() {

@@ -13,8 +13,6 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.CaffeineSpec;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import com.github.benmanes.caffeine.cache.Policy;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.spring.boot.internal.support.KvBindHandler;
@@ -45,15 +43,11 @@ import static java.util.Objects.requireNonNull;
  */
 final class ProviderSettings {
 
-	private static final Log logger = LogFactory.getLog(ProviderSettings.class);
-
 	static final String NO_PREFIX = "Remove it. Each cache has its own entries, so methods that rely on the same "
 			+ "entries must name the same cache";
 
 	static final String FIXED_TIME = "Remove it, and set the shortest time that it gives in 'kv.cache.time-to-live' or "
 			+ "'kv.cache.caches.<name>.time-to-live'";
-
-	private static final String CUSTOMIZER = "org.springframework.boot.cache.autoconfigure.JCacheManagerCustomizer";
 
 	private static final String REDIS = "org.springframework.data.redis.cache.RedisCacheManager";
 
@@ -107,7 +101,6 @@ final class ProviderSettings {
 			target.setCopyValues(redisBeans.isPresent()
 					|| binder.bind("spring.cache.redis", Bindable.mapOf(String.class, String.class)).isBound());
 		}
-		logIgnoredBeans(context);
 		return (name) -> redisBeans.map((redis) -> redis.format(name)).orElse(format);
 	}
 
@@ -142,10 +135,14 @@ final class ProviderSettings {
 		if (policy.expireVariably().isPresent()) {
 			throw refusal("the Expiry for Caffeine in " + owner, FIXED_TIME);
 		}
-		Optional<Duration> time = shortest(Stream.of(policy.expireAfterWrite(), policy.expireAfterAccess())
-			.map((expiry) -> expiry.map(Policy.FixedExpiration::getExpiresAfter)));
-		return new Limits(time.map(ProviderSettings::clamp),
+		return new Limits(fixedTime(policy).map(ProviderSettings::clamp),
 				policy.eviction().filter((eviction) -> !eviction.isWeighted()).map(Policy.Eviction::getMaximum));
+	}
+
+	/** Returns the shorter one of the times after a write and after an access. */
+	static Optional<Duration> fixedTime(Policy<?, ?> policy) {
+		return shortest(Stream.of(policy.expireAfterWrite(), policy.expireAfterAccess())
+			.map((expiry) -> expiry.map(Policy.FixedExpiration::getExpiresAfter)));
 	}
 
 	private static Optional<Duration> shortest(Stream<Optional<Duration>> times) {
@@ -157,19 +154,8 @@ final class ProviderSettings {
 				+ "a cache returns. " + step + ". To keep the other provider instead, set 'spring.cache.type'");
 	}
 
-	private static Duration clamp(Duration time) {
+	static Duration clamp(Duration time) {
 		return Duration.ofMillis(Math.max(1, Math.min(time.toMillis(), KvCacheManager.MAX_DURATION.toMillis())));
-	}
-
-	private static void logIgnoredBeans(ApplicationContext context) {
-		ClassLoader loader = context.getClassLoader();
-		if (ClassUtils.isPresent(CUSTOMIZER, loader)) {
-			for (String bean : context.getBeanNamesForType(ClassUtils.resolveClassName(CUSTOMIZER, loader), true,
-					false)) {
-				logger.info("The bean '" + bean + "' configures another cache provider, not these caches. "
-						+ "Set the expiry and the size of caches in 'kv.cache'");
-			}
-		}
 	}
 
 	private record Limits(Optional<Duration> time, Optional<Long> entries) {

@@ -84,7 +84,7 @@ final class SharedValues {
 
 	private final String misses;
 
-	private final Duration timeToLive;
+	private volatile Duration timeToLive;
 
 	private final KvCodec<Object> codec;
 
@@ -123,6 +123,10 @@ final class SharedValues {
 			return local(miss, null);
 		}
 
+	}
+
+	void setTimeToLive(Duration timeToLive) {
+		this.timeToLive = timeToLive;
 	}
 
 	boolean hasRoom() {

@@ -13,6 +13,7 @@ import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvPropertiesAutoConfiguration;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -22,8 +23,12 @@ import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
 import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizer;
 import org.springframework.boot.cache.autoconfigure.RedisCacheManagerBuilderCustomizer;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.caffeine.CaffeineCache;
 import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.context.annotation.Bean;
 import org.springframework.data.redis.cache.CacheKeyPrefix;
@@ -113,6 +118,31 @@ class ProviderSettingsTests {
 			.run((context) -> assertThat(context).getBean(CacheManager.class).isInstanceOf(KvCacheManager.class));
 	}
 
+	@Test
+	void shorterExpiryOfACacheBeanIsAdopted() {
+		this.runner.withUserConfiguration(WithCacheBeans.class)
+			.withPropertyValues("spring.cache.cache-names=early", "kv.cache.caches.own.time-to-live=5m")
+			.run((context) -> assertThat(List.of("early", "idle", "long", "own", "ours"))
+				.map((name) -> timeToLive(context.getBean(KvCacheManager.class), name).toSeconds())
+				.containsExactly(1L, 2L, 600L, 300L, 600L));
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void expiryThatCannotBeReadCausesAWarningUntilItsAdviceIsFollowed(CapturedOutput output) {
+		ApplicationContextRunner application = this.runner.withUserConfiguration(WithCacheBeans.class);
+		application.withPropertyValues("kv.cache.caches[variable].time-to-live=1m")
+			.run((context) -> assertThat(timeToLive(context.getBean(KvCacheManager.class), "variable")).hasMinutes(1));
+		assertThat(output).doesNotContain("whose expiry cannot be read");
+		application.run((context) -> context.getBean(KvCacheManager.class).getCache("variable"));
+		assertThat(output).containsOnlyOnce("whose expiry cannot be read")
+			.contains("'kv.cache.caches[variable].time-to-live'");
+	}
+
+	private static Duration timeToLive(KvCacheManager manager, String name) {
+		return Duration.ofNanos(((CoherentCache) manager.getCache(name)).parts().copy().timeToLiveNanos());
+	}
+
 	private ApplicationContextRunner with(RedisCacheManagerBuilderCustomizer customizer) {
 		return this.runner.withBean(RedisCacheManagerBuilderCustomizer.class, () -> customizer);
 	}
@@ -168,6 +198,40 @@ class ProviderSettingsTests {
 		@Bean
 		Caffeine<Object, Object> caffeine() {
 			return Caffeine.newBuilder().expireAfter(Expiry.creating((key, value) -> Duration.ofMinutes(1)));
+		}
+
+	}
+
+	static class WithCacheBeans {
+
+		@Bean
+		Cache early() {
+			return new CaffeineCache("early", Caffeine.newBuilder().expireAfterWrite(Duration.ofSeconds(1)).build());
+		}
+
+		@Bean
+		Cache idle() {
+			return new CaffeineCache("idle", Caffeine.newBuilder().expireAfterAccess(Duration.ofSeconds(2)).build());
+		}
+
+		@Bean
+		Cache longer() {
+			return new CaffeineCache("long", Caffeine.newBuilder().expireAfterWrite(Duration.ofDays(1)).build());
+		}
+
+		@Bean
+		Cache own() {
+			return new CaffeineCache("own", Caffeine.newBuilder().expireAfterWrite(Duration.ofSeconds(3)).build());
+		}
+
+		@Bean
+		Cache variable() {
+			return new CaffeineCache("variable", new WithExpiry().caffeine().build());
+		}
+
+		@Bean
+		Cache ours(KvCacheManager manager) {
+			return manager.getCache("ours");
 		}
 
 	}
