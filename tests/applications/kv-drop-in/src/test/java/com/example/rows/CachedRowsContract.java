@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import org.springframework.cache.CacheManager;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -140,6 +141,27 @@ abstract class CachedRowsContract {
 		this.accounts.balance(this.id);
 		change.run();
 		assertThat(this.accounts.balance(this.id)).isEqualTo(row()).isEqualTo(balanceAfterACaughtError());
+	}
+
+	@Test
+	void loadOfARowThatACaughtErrorMayUndoIsNotKept() {
+		withACaughtError(
+				() -> this.application.getBean(JdbcTemplate.class)
+					.update("update account set balance = 150 where id = ?", this.id),
+				() -> this.accounts.balance(this.id))
+			.run();
+		assertThat(this.accounts.balance(this.id)).isEqualTo(row()).isEqualTo(balanceAfterACaughtError());
+	}
+
+	@Test
+	void committedPutsOfARequestCanBeRead() throws Exception {
+		request(() -> {
+			inTransaction((status) -> this.accounts.set(this.id, 120));
+			inTransaction((status) -> this.accounts.set(this.id, 150));
+		});
+		for (String cache : List.of("balances", "shared")) {
+			assertThat(requireNonNull(caches().getCache(cache)).get(this.id, Integer.class)).isEqualTo(150);
+		}
 	}
 
 	@Test

@@ -21,6 +21,8 @@ import reactor.core.publisher.Mono;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.CacheConfig;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.CachePut;
@@ -33,7 +35,9 @@ import org.springframework.r2dbc.connection.R2dbcTransactionManager;
 import org.springframework.r2dbc.core.DatabaseClient;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.reactive.TransactionalOperator;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.junit.jupiter.api.Named.named;
@@ -103,6 +107,37 @@ class ReactiveRowsTests {
 		assertCachesHave(200);
 		this.balances.putAround(this.id, 250, true).block();
 		assertCachesHave(200);
+	}
+
+	@Test
+	void putOutsideOfOrAroundACommittedTransactionIsKept() {
+		Cache cache = requireNonNull(application.getBean(CacheManager.class).getCache("balances"));
+		this.balances.put(this.id, 120).block();
+		this.balances.put(this.id, 150).block();
+		assertThat(cache.get(this.id, Integer.class)).isEqualTo(150);
+		this.balances.putAround(this.id, 200, false).block();
+		assertThat(cache.get(this.id, Integer.class)).isEqualTo(200);
+	}
+
+	@Test
+	void putAroundATransactionWithACaughtErrorIsNotKept() {
+		this.balances.putAroundACaughtError(this.id, 150).block();
+		assertCachesHave(100);
+	}
+
+	@Test
+	void refusalInAReadOnlyTransactionHasARemedyThatWorks() {
+		DefaultTransactionDefinition readOnly = new DefaultTransactionDefinition();
+		readOnly.setReadOnly(true);
+		TransactionalOperator transactions = TransactionalOperator
+			.create(application.getBean(R2dbcTransactionManager.class), readOnly);
+		assertThatIllegalStateException()
+			.isThrownBy(() -> transactions.transactional(this.balances.find(this.id)).block())
+			.withMessageContaining("read-only")
+			.withMessageNotContaining("transaction-aware");
+		assertThat(this.balances.findAround(this.id).block()).isEqualTo(100);
+		this.balances.set(this.id, 150).block();
+		assertThat(this.balances.findAround(this.id).block()).isEqualTo(100);
 	}
 
 	@Test
@@ -176,6 +211,11 @@ class ReactiveRowsTests {
 			return find(id);
 		}
 
+		@Cacheable
+		public Mono<Integer> findAround(long id) {
+			return this.transactions.transactional(find(id));
+		}
+
 		@Cacheable("lists")
 		public Flux<Integer> findAll(long id) {
 			return find(id).flux();
@@ -212,6 +252,12 @@ class ReactiveRowsTests {
 				}
 				return set(id, balance);
 			}).single();
+		}
+
+		@CachePut(key = "#id")
+		public Mono<Integer> putAroundACaughtError(long id, int balance) {
+			Mono<Void> error = this.client.sql("select 1 / 0").then().onErrorComplete();
+			return this.transactions.transactional(set(id, balance).then(error)).onErrorComplete().thenReturn(balance);
 		}
 
 	}

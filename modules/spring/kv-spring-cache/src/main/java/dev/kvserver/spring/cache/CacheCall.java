@@ -15,6 +15,9 @@ final class CacheCall implements CacheOperationInvoker {
 	/** Not set while the method itself runs. */
 	private static final ThreadLocal<@Nullable CacheCall> CURRENT = new ThreadLocal<>();
 
+	/** Is {@code true} while a method runs whose result is put. */
+	private static final ThreadLocal<@Nullable Boolean> WITHIN_PUT = new ThreadLocal<>();
+
 	private final CacheOperationInvoker invoker;
 
 	private final Method method;
@@ -24,6 +27,8 @@ final class CacheCall implements CacheOperationInvoker {
 	private @Nullable RuntimeException failure;
 
 	private boolean asyncAndTransactional;
+
+	private boolean puts;
 
 	private CacheCall(CacheOperationInvoker invoker, Method method) {
 		this.invoker = invoker;
@@ -46,6 +51,23 @@ final class CacheCall implements CacheOperationInvoker {
 		if (call != null) {
 			call.asyncAndTransactional = true;
 		}
+	}
+
+	/**
+	 * Notes that the result of this thread's call is put.
+	 * @return whether the thread has a call
+	 */
+	static boolean markAsPut() {
+		CacheCall call = CURRENT.get();
+		if (call != null) {
+			call.puts = true;
+		}
+		return call != null;
+	}
+
+	/** Whether this thread runs a method whose result is put, or code that it calls. */
+	static boolean isWithinPut() {
+		return WITHIN_PUT.get() != null;
 	}
 
 	boolean isAsyncAndTransactional() {
@@ -85,11 +107,18 @@ final class CacheCall implements CacheOperationInvoker {
 		throwFailure();
 		CacheCall current = CURRENT.get();
 		CURRENT.set(null);
+		boolean outermostPut = this.puts && !isWithinPut();
+		if (outermostPut) {
+			WITHIN_PUT.set(true);
+		}
 		try {
 			return this.invoker.invoke();
 		}
 		finally {
 			CURRENT.set(current);
+			if (outermostPut) {
+				WITHIN_PUT.remove();
+			}
 		}
 	}
 

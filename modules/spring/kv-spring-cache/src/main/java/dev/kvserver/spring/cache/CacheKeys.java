@@ -100,6 +100,11 @@ final class CacheKeys {
 		return EntryId.of((text.length() > MAX_LENGTH) ? "sha256:" + Hashing.sha256().hashString(text, UTF_8) : text);
 	}
 
+	/** Whether a type is one of the JDK's immutable numbers, times and identifiers. */
+	static boolean isPlain(Class<?> type) {
+		return PLAIN.contains(type);
+	}
+
 	/** Returns a whole number as a long, an int and a string, and else nothing. */
 	static List<Object> formsOfNumber(Object key) {
 		Long number = (key instanceof Integer || key instanceof Long || key instanceof String)

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +17,10 @@ import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 
 import static java.util.Objects.requireNonNullElseGet;
 
@@ -31,11 +35,28 @@ import static java.util.Objects.requireNonNullElseGet;
 @SuppressWarnings("ThreadLocalUsage") // the positions belong to the feed of one manager
 final class CacheTransactions {
 
+	private static final boolean JDBC = ClassUtils.isPresent(
+			"org.springframework.jdbc.datasource.JdbcTransactionObjectSupport",
+			CacheTransactions.class.getClassLoader());
+
+	/**
+	 * Libraries such as MyBatis release their sessions in callbacks that come just before
+	 * the one with which Spring releases the connection, whose order is 1000.
+	 */
+	private static final int FIRST_RELEASE_ORDER = 899;
+
+	private static final int LAST_RELEASE_ORDER = 999;
+
 	private final ChangeFeed feed;
 
 	private final ThreadLocal<ThreadState> threads = ThreadLocal.withInitial(ThreadState::new);
 
+	/** A listener is not told to which subscriber a reactive transaction belongs. */
+	private final TransactionOutcomes reactiveOutcomes = new TransactionOutcomes();
+
 	private volatile boolean hasReactiveManager;
+
+	private volatile boolean checksAllCommits;
 
 	CacheTransactions(ChangeFeed feed) {
 		this.feed = feed;
@@ -43,19 +64,24 @@ final class CacheTransactions {
 
 	/** Registers with the transaction managers among the beans. */
 	void listenTo(ListableBeanFactory beans) {
-		for (PlatformTransactionManager manager : BeanFactoryUtils
-			.beansOfTypeIncludingAncestors(beans, PlatformTransactionManager.class)
-			.values()) {
-			if (manager instanceof ConfigurableTransactionManager configurable) {
-				// Other threads may be iterating over the present listeners.
-				Collection<TransactionExecutionListener> listeners = new ArrayList<>(
-						configurable.getTransactionExecutionListeners());
-				listeners.add(new Listener());
-				configurable.setTransactionExecutionListeners(listeners);
-			}
-		}
-		if (BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, ReactiveTransactionManager.class).length > 0) {
-			this.hasReactiveManager = true;
+		BeanFactoryUtils.beansOfTypeIncludingAncestors(beans, PlatformTransactionManager.class)
+			.values()
+			.forEach((manager) -> listenTo(manager, new Listener(manager)));
+		BeanFactoryUtils.beansOfTypeIncludingAncestors(beans, ReactiveTransactionManager.class)
+			.values()
+			.forEach((manager) -> {
+				this.hasReactiveManager = true;
+				listenTo(manager, new ReactiveListener());
+			});
+	}
+
+	private static void listenTo(TransactionManager manager, TransactionExecutionListener listener) {
+		if (manager instanceof ConfigurableTransactionManager configurable) {
+			// Other threads may be iterating over the present listeners.
+			Collection<TransactionExecutionListener> listeners = new ArrayList<>(
+					configurable.getTransactionExecutionListeners());
+			listeners.add(listener);
+			configurable.setTransactionExecutionListeners(listeners);
 		}
 	}
 
@@ -88,13 +114,35 @@ final class CacheTransactions {
 		return thread.held;
 	}
 
-	/** Returns a number that grows whenever this thread begins a writing transaction. */
-	long writes() {
-		return this.threads.get().writes;
+	/** Returns the outcomes of this thread's transactions, including later ones. */
+	TransactionOutcomes outcomes() {
+		return this.threads.get().outcomes;
+	}
+
+	/** Returns the outcomes of all reactive transactions in this instance. */
+	TransactionOutcomes reactiveOutcomes() {
+		return this.reactiveOutcomes;
+	}
+
+	/**
+	 * Called if a method's result is put without a {@link CacheCall}, so that it is not
+	 * known which transactions run within such a method.
+	 */
+	void checkAllCommits() {
+		this.checksAllCommits = true;
+	}
+
+	/** Returns the transaction that this thread runs, or whose callback it runs. */
+	@Nullable TransactionSpan surrounding() {
+		Transaction transaction = transaction();
+		if (transaction != null) {
+			return transaction.span;
+		}
+		return isActive() ? this.threads.get().completed : null;
 	}
 
 	/** Whether this thread is in a transaction, or in one of its callbacks. */
-	boolean isActive() {
+	private boolean isActive() {
 		return TransactionSynchronizationManager.isActualTransactionActive();
 	}
 
@@ -116,9 +164,12 @@ final class CacheTransactions {
 	@Nullable FeedPosition readsSince() {
 		ThreadState thread = this.threads.get();
 		if (thread.transaction != null) {
-			return thread.transaction.start;
+			return thread.transaction.span.start();
 		}
-		return isActive() ? thread.completedStart : thread.requestStart;
+		if (isActive()) {
+			return (thread.completed != null) ? thread.completed.start() : null;
+		}
+		return thread.requestStart;
 	}
 
 	private @Nullable Transaction transaction() {
@@ -137,7 +188,7 @@ final class CacheTransactions {
 			TransactionSynchronizationManager.registerSynchronization(transaction);
 			thread.transaction = transaction;
 			if (!transaction.readOnly) {
-				thread.writes++;
+				thread.outcomes.begin();
 				thread.held = transaction.objects;
 			}
 		}
@@ -152,14 +203,13 @@ final class CacheTransactions {
 		/** The start of a request that keeps one persistence context open. */
 		private @Nullable FeedPosition requestStart;
 
-		/** The start of the last transaction, whose callbacks can use its entities. */
-		private @Nullable FeedPosition completedStart;
+		/** The last transaction, whose callbacks can use its entities. */
+		private @Nullable TransactionSpan completed;
 
 		/** What the request holds, or else the outermost writing transaction. */
 		private @Nullable HeldObjects held;
 
-		/** The number of writing transactions that the thread has begun. */
-		private long writes;
+		private final TransactionOutcomes outcomes = new TransactionOutcomes();
 
 	}
 
@@ -167,6 +217,12 @@ final class CacheTransactions {
 	 * A separate class, so that the outer one can be loaded without {@code spring-tx}.
 	 */
 	private final class Listener implements TransactionExecutionListener {
+
+		private final PlatformTransactionManager manager;
+
+		Listener(PlatformTransactionManager manager) {
+			this.manager = manager;
+		}
 
 		/**
 		 * Starts the feed before the transaction takes a connection that the store needs.
@@ -183,6 +239,49 @@ final class CacheTransactions {
 			}
 		}
 
+		/** Runs after all callbacks that could still send a statement. */
+		@Override
+		public void beforeCommit(TransactionExecution execution) {
+			Transaction transaction = CacheTransactions.this.threads.get().transaction;
+			if (JDBC && execution.isNewTransaction() && transaction != null && !transaction.readOnly
+					&& (CacheTransactions.this.checksAllCommits || transaction.mayPublish())
+					&& AbortedTransactions.isAborted(this.manager, execution)) {
+				transaction.aborted = true;
+			}
+		}
+
+	}
+
+	/** The R2DBC driver of PostgreSQL fails a commit that is really a rollback. */
+	private final class ReactiveListener implements TransactionExecutionListener {
+
+		@Override
+		public void beforeBegin(TransactionExecution transaction) {
+			if (!transaction.isReadOnly()) {
+				CacheTransactions.this.reactiveOutcomes.begin();
+			}
+		}
+
+		@Override
+		public void beforeRollback(TransactionExecution transaction) {
+			if (!transaction.isReadOnly()) {
+				CacheTransactions.this.reactiveOutcomes.rollBack();
+			}
+		}
+
+		@Override
+		public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
+			if (failure != null) {
+				beforeRollback(transaction);
+			}
+		}
+
+		@Override
+		public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
+			// Spring skips beforeRollback if it rolls back after a failed commit.
+			beforeRollback(transaction);
+		}
+
 	}
 
 	/**
@@ -195,7 +294,7 @@ final class CacheTransactions {
 
 		private final ThreadState thread;
 
-		private final FeedPosition start;
+		private final TransactionSpan span;
 
 		private final boolean readOnly;
 
@@ -208,13 +307,19 @@ final class CacheTransactions {
 
 		private final HeldObjects objects;
 
+		/** The time of each savepoint. Spring does not report when one is released. */
+		private final Map<Object, Long> savepoints = new WeakHashMap<>(0);
+
 		private int rollbacksAtSuspension;
+
+		/** Whether the database will roll back, although it reports a commit. */
+		private boolean aborted;
 
 		private boolean ended;
 
 		Transaction(ThreadState thread, FeedPosition start, boolean readOnly) {
 			this.thread = thread;
-			this.start = start;
+			this.span = new TransactionSpan(start);
 			this.readOnly = readOnly;
 			this.outerObjects = thread.held;
 			this.objects = requireNonNullElseGet(this.outerObjects, HeldObjects::new);
@@ -222,7 +327,26 @@ final class CacheTransactions {
 
 		TransactionCache of(CoherentCache.Parts cache) {
 			return this.caches.computeIfAbsent(cache,
-					(absent) -> new TransactionCache(cache, this.start, this.readOnly));
+					(absent) -> new TransactionCache(cache, this.span, this.readOnly));
+		}
+
+		/**
+		 * Whether a value could be published because of this commit: one that the
+		 * transaction has kept, the result of the method that runs it, or what one of the
+		 * application's callbacks puts.
+		 */
+		boolean mayPublish() {
+			return this.caches.values().stream().anyMatch(TransactionCache::dependsOnTheCommit)
+					|| CacheCall.isWithinPut()
+					|| (TransactionSynchronizationManager.isSynchronizationActive()
+							&& TransactionSynchronizationManager.getSynchronizations()
+								.stream()
+								.anyMatch(Transaction::mayPut));
+		}
+
+		private static boolean mayPut(TransactionSynchronization callback) {
+			return !(callback instanceof Transaction || callback instanceof LastCallback)
+					&& (callback.getOrder() < FIRST_RELEASE_ORDER || callback.getOrder() > LAST_RELEASE_ORDER);
 		}
 
 		@Override
@@ -240,50 +364,57 @@ final class CacheTransactions {
 		public void resume() {
 			this.thread.transaction = this;
 			if (this.objects.rollbacks() != this.rollbacksAtSuspension) {
-				this.caches.values().forEach(TransactionCache::dropValues);
+				this.caches.values().forEach(TransactionCache::dropChangeableValues);
 			}
 		}
 
 		@Override
+		public void savepoint(Object savepoint) {
+			this.savepoints.put(savepoint, Author.now());
+		}
+
+		@Override
 		public void savepointRollback(Object savepoint) {
+			rolledBack();
+			long time = this.savepoints.getOrDefault(savepoint, 0L);
+			this.caches.values().forEach((cache) -> cache.rolledBackTo(time));
+		}
+
+		private void rolledBack() {
+			this.thread.outcomes.rollBack();
 			this.objects.rolledBack();
-			this.caches.values().forEach(TransactionCache::rolledBackToSavepoint);
 		}
 
 		/** The application has registered its own callbacks by now. */
 		@Override
 		public void beforeCompletion() {
-			TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-
-				@Override
-				public void afterCommit() {
-					throwFailure();
-				}
-
-			});
+			TransactionSynchronizationManager.registerSynchronization(new LastCallback(this));
 		}
 
 		@Override
 		public void afterCommit() {
-			end(true);
+			end(!this.aborted);
 		}
 
 		@Override
 		public void afterCompletion(int status) {
 			this.thread.transaction = null;
-			this.thread.completedStart = this.start;
+			this.thread.completed = this.span;
 			this.thread.held = this.outerObjects;
-			if (status != STATUS_COMMITTED && !this.readOnly) {
-				this.objects.rolledBack();
-			}
 			if (!this.ended) {
-				end(status == STATUS_COMMITTED);
+				end(status == STATUS_COMMITTED && !this.aborted);
 				throwFailure();
 			}
 		}
 
 		private void end(boolean committed) {
 			this.ended = true;
+			if (!committed) {
+				this.span.rollBack();
+			}
+			if (!committed && !this.readOnly) {
+				rolledBack();
+			}
 			this.caches.values().forEach((cache) -> cache.end(committed, this.failures::add));
 		}
 
@@ -291,6 +422,15 @@ final class CacheTransactions {
 			if (!this.failures.isEmpty()) {
 				throw this.failures.get(0);
 			}
+		}
+
+	}
+
+	private record LastCallback(Transaction transaction) implements TransactionSynchronization {
+
+		@Override
+		public void afterCommit() {
+			this.transaction.throwFailure();
 		}
 
 	}

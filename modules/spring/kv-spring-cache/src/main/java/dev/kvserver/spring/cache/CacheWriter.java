@@ -7,11 +7,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.internal.budget.OverBudgetException;
 import dev.kvserver.client.internal.call.Backoff;
@@ -101,10 +103,10 @@ final class CacheWriter {
 	 * @return whether there was an entry: in the store if it is shared, and otherwise in
 	 * this instance
 	 */
-	CompletableFuture<Boolean> evict(EntryId id, boolean waits, boolean answers) {
-		Pending pending = begin(id, null, waits);
+	CompletableFuture<Boolean> evict(EntryId id, Author author, boolean waits, boolean answers) {
+		Pending pending = begin(id, null, author, waits);
 		boolean present = this.copy.block(id);
-		return sendEviction(id, this.writer, answers && isShared(id)).whenComplete((deleted, failure) -> {
+		return sendEviction(id, author, this.writer, answers && isShared(id)).whenComplete((deleted, failure) -> {
 			this.deferred.remove(id, pending);
 			end(id, failure);
 			pending.done().complete(null);
@@ -120,7 +122,8 @@ final class CacheWriter {
 	 * store once this instance's earlier changes have reached it.
 	 * @return the existing value, or {@code null} if the given value was stored
 	 */
-	CompletableFuture<@Nullable ValueWrapper> putIfAbsent(Object key, EntryId id, @Nullable Object value) {
+	CompletableFuture<@Nullable ValueWrapper> putIfAbsent(Object key, EntryId id, @Nullable Object value,
+			Author author) {
 		SharedValues store = requireNonNull(this.shared);
 		CacheChange change = new CacheChange(false, this.cache, id);
 		CacheMiss miss = new CacheMiss(key, id, this.feed.epoch(), 0, 0, 0);
@@ -137,9 +140,9 @@ final class CacheWriter {
 			return store.putIfStillAbsent(found.miss(), SharedValues.bytes(value), this.feed.announce(change))
 				.<@Nullable ValueWrapper>thenCompose((response) -> {
 					if (!response.getSucceeded()) {
-						return putIfAbsent(key, id, value);
+						return putIfAbsent(key, id, value, author);
 					}
-					acknowledged(change, miss.epoch(), response);
+					acknowledged(change, author, miss.epoch(), response);
 					return CompletableFuture.<@Nullable ValueWrapper>completedFuture(null);
 				});
 		});
@@ -149,7 +152,8 @@ final class CacheWriter {
 	 * Sends an eviction. It is safe to retry unless the caller needs to know whether a
 	 * value existed.
 	 */
-	private CompletableFuture<Boolean> sendEviction(EntryId id, StoreWriter sender, boolean asks) {
+	private CompletableFuture<Boolean> sendEviction(EntryId id, @Nullable Author author, StoreWriter sender,
+			boolean asks) {
 		CacheChange change = new CacheChange(true, this.cache, id);
 		FeedEpoch epoch = this.feed.epoch();
 		TxnRequest deletions = deletions(id).build();
@@ -159,7 +163,7 @@ final class CacheWriter {
 			.thenComposeAsync((txn) -> asks ? requireNonNull(this.shared).evictIfPresent(id, announcement)
 					: sender.submit(Write.of(txn).idempotent()), NonBlockingThreads::runOutside)
 			.thenApply((response) -> {
-				acknowledged(change, epoch, response);
+				acknowledged(change, author, epoch, response);
 				return asks && response.getSucceeded();
 			})
 			.exceptionallyCompose((failure) -> {
@@ -180,32 +184,36 @@ final class CacheWriter {
 	 * Sets an entry, and removes it from the copies of other instances.
 	 * @param value an {@link EncodedValue} or {@code null}, if the cache is shared
 	 * @param earlier the miss that the value may have been loaded after
-	 * @param start a point before the value was read or written in the database. Two
-	 * writers can reach the cache in another order than the database, so the entry is
-	 * evicted instead if it has changed since
+	 * @param condition if it is not met, the entry is evicted instead
 	 * @param waits whether the caller waits for the result
 	 * @return completes normally even if the store has no room for the value, which is
 	 * then only cached in this instance
 	 */
 	CompletableFuture<?> put(Object key, EntryId id, @Nullable Object value, @Nullable CacheMiss earlier,
-			@Nullable FeedPosition start, boolean waits) {
-		if (start != null && !isUnchanged(id, start, Long.MAX_VALUE)) {
-			return evict(id, waits, false);
+			@Nullable PutCondition condition, Author author, boolean waits) {
+		Pending previous = this.deferred.get(id);
+		if (condition != null && conflicts(id, condition, previous)) {
+			return evict(id, author, waits, false);
 		}
+		CompletableFuture<?> turn = follow(previous);
+		CacheChange change = new CacheChange(condition != null && condition.followsCommit(), this.cache, id);
 		ByteString bytes = SharedValues.bytes(value);
-		Pending pending = begin(id, new SimpleValueWrapper(value), waits);
+		Pending pending = begin(id, new SimpleValueWrapper(value), author, waits);
 		this.copy.block(id);
-		return this.feed.confirm().thenComposeAsync((confirmed) -> {
+		return turn.thenCompose((due) -> this.feed.confirm()).thenComposeAsync((confirmed) -> {
 			FeedEpoch epoch = this.feed.epoch();
-			if (earlier != null && epoch != null && earlier.epoch() == epoch) {
-				return sendPut(earlier, bytes);
+			if (pending.followed().get()) {
+				return CompletableFuture.<@Nullable Written>completedFuture(null);
+			}
+			if (condition == null && earlier != null && epoch != null && earlier.epoch() == epoch) {
+				return sendPut(change, author, earlier, bytes);
 			}
 			// The value was not loaded after a miss, so no earlier eviction affects it.
-			return sendPut(new CacheMiss(key, id, epoch, Long.MAX_VALUE, 0, 0), bytes);
+			return sendPut(change, author, new CacheMiss(key, id, epoch, Long.MAX_VALUE, 0, 0), bytes);
 		}, NonBlockingThreads::runOutside)
-			.thenCompose((written) -> verify(written, start))
+			.thenCompose((written) -> verify(written, condition, author))
 			.whenComplete((written, failure) -> {
-				if (!waits && !this.deferred.remove(id, pending) && failure == null) {
+				if (!waits && !this.deferred.remove(id, pending) && failure == null && !pending.followed().get()) {
 					// The caller's next change may have reached the store first.
 					lose(id, false);
 				}
@@ -217,40 +225,65 @@ final class CacheWriter {
 			});
 	}
 
-	private boolean isUnchanged(EntryId id, FeedPosition start, long endRevision) {
-		return this.copy.countChanges(id, start, endRevision) == 0;
+	/**
+	 * The watch can deliver an asynchronous change before its author is known, so only
+	 * {@link #verify} can judge the history while one is in flight.
+	 */
+	private boolean conflicts(EntryId id, PutCondition condition, @Nullable Pending previous) {
+		if (previous != null) {
+			return !condition.own().test(previous.author());
+		}
+		return done(EntryId.ALL).isDone() && !this.copy.meets(id, condition, Long.MAX_VALUE);
+	}
+
+	/**
+	 * Lets a put wait for the asynchronous changes before it, which could otherwise
+	 * overtake it. A put that is followed before it was sent is left out, so that no
+	 * queue builds up.
+	 */
+	private CompletableFuture<?> follow(@Nullable Pending previous) {
+		CompletableFuture<?> earlier = done(EntryId.ALL);
+		if (previous != null) {
+			previous.followed().set(true);
+			earlier = CompletableFuture.allOf(earlier, previous.done());
+		}
+		return earlier.isDone() ? earlier : earlier.thenApplyAsync((done) -> true, DaemonThreads.ASYNC);
 	}
 
 	/**
 	 * Evicts a value again if another change has preceded it. The store cannot compare
 	 * that, since an eviction leaves no key behind, but the watch delivers it first.
 	 */
-	private CompletableFuture<@Nullable Written> verify(@Nullable Written written, @Nullable FeedPosition start) {
-		if (written == null || start == null) {
+	private CompletableFuture<@Nullable Written> verify(@Nullable Written written, @Nullable PutCondition condition,
+			Author author) {
+		if (written == null || condition == null) {
 			return CompletableFuture.<@Nullable Written>completedFuture(written);
 		}
 		CacheMiss put = written.miss();
-		return this.feed.delivered(start.epoch(), put.revision())
-			.<@Nullable Written>thenCompose((complete) -> (complete && isUnchanged(put.id(), start, put.revision()))
-					? CompletableFuture.<@Nullable Written>completedFuture(written)
-					: sendEviction(put.id(), this.writer, false).<@Nullable Written>thenApply((deleted) -> null));
+		return this.feed.delivered(condition.start().epoch(), put.revision())
+			.<@Nullable Written>thenCompose(
+					(complete) -> (complete && this.copy.meets(put.id(), condition, put.revision()))
+							? CompletableFuture.<@Nullable Written>completedFuture(written)
+							: sendEviction(put.id(), author, this.writer, false)
+								.<@Nullable Written>thenApply((deleted) -> null));
 	}
 
-	private CompletableFuture<@Nullable Written> sendPut(CacheMiss miss, ByteString bytes) {
-		CacheChange change = new CacheChange(false, this.cache, miss.id());
+	private CompletableFuture<@Nullable Written> sendPut(CacheChange change, Author author, CacheMiss miss,
+			ByteString bytes) {
 		if (this.shared == null || miss.id().isLocal()) {
-			return sendLocalPut(change, miss);
+			return sendLocalPut(change, author, miss);
 		}
-		return this.shared.put(miss, bytes, this.feed.announce(change))
-			.<@Nullable Written>thenApply((response) -> written(change, miss, response))
+		return this.shared.put(miss, bytes, change.eviction(), this.feed.announce(change))
+			.<@Nullable Written>thenApply((response) -> written(change, author, miss, response))
 			.exceptionallyCompose((failure) -> {
 				if (CallFailures.isConnectionLost(failure)) {
 					// A second put could overwrite a newer value, but an eviction is
 					// safe.
-					return sendLocalPut(change, miss).<@Nullable Written>thenApply((evicted) -> null);
+					return sendLocalPut(change, author, miss).<@Nullable Written>thenApply((evicted) -> null);
 				}
 				return (failure.getCause() instanceof KvException ex
-						&& (ex instanceof OverBudgetException || mayBeTooLarge(ex))) ? sendLocalPut(change, miss)
+						&& (ex instanceof OverBudgetException || mayBeTooLarge(ex)))
+								? sendLocalPut(change, author, miss)
 								: CompletableFuture.<@Nullable Written>failedFuture(failure);
 			});
 	}
@@ -261,14 +294,14 @@ final class CacheWriter {
 	}
 
 	/** Announces a value that only this instance keeps. */
-	private CompletableFuture<@Nullable Written> sendLocalPut(CacheChange change, CacheMiss miss) {
+	private CompletableFuture<@Nullable Written> sendLocalPut(CacheChange change, Author author, CacheMiss miss) {
 		TxnRequest request = deletions(miss.id()).addSuccess(this.feed.announce(change)).build();
 		return this.writer.submit(Write.of(request).idempotent())
-			.thenApply((response) -> written(change, miss, response));
+			.thenApply((response) -> written(change, author, miss, response));
 	}
 
-	private @Nullable Written written(CacheChange change, CacheMiss miss, TxnResponse response) {
-		acknowledged(change, miss.epoch(), response);
+	private @Nullable Written written(CacheChange change, Author author, CacheMiss miss, TxnResponse response) {
+		acknowledged(change, author, miss.epoch(), response);
 		long revision = response.getHeader().getRevision();
 		return response.getSucceeded() ? new Written(miss.marked(revision, 0), Math.min(miss.revision(), revision))
 				: null;
@@ -304,8 +337,9 @@ final class CacheWriter {
 		this.lost.clear();
 	}
 
-	private Pending begin(EntryId id, @Nullable ValueWrapper value, boolean waits) {
-		Pending pending = new Pending(new CompletableFuture<>(), value, this.scheduler.timer().nanoTime());
+	private Pending begin(EntryId id, @Nullable ValueWrapper value, Author author, boolean waits) {
+		Pending pending = new Pending(new CompletableFuture<>(), value, this.scheduler.timer().nanoTime(), author,
+				new AtomicBoolean());
 		if (id.equals(EntryId.ALL)) {
 			this.deferred.clear();
 		}
@@ -319,10 +353,11 @@ final class CacheWriter {
 	}
 
 	/** Applies a change to the local copy at once, without waiting for the watch. */
-	private void acknowledged(CacheChange change, @Nullable FeedEpoch epoch, TxnResponse response) {
+	private void acknowledged(CacheChange change, @Nullable Author author, @Nullable FeedEpoch epoch,
+			TxnResponse response) {
 		if (epoch != null) {
 			epoch.committed(response.getHeader().getRevision());
-			this.copy.apply(change, epoch, response.getHeader().getRevision());
+			this.copy.apply(change, epoch, response.getHeader().getRevision(), author);
 		}
 	}
 
@@ -386,7 +421,7 @@ final class CacheWriter {
 			}
 			this.evicting.put(id, done);
 		}
-		return sendEviction(id, sender, false).whenComplete((deleted, failure) -> {
+		return sendEviction(id, null, sender, false).whenComplete((deleted, failure) -> {
 			if (failure != null) {
 				lose(id, true);
 			}
@@ -417,8 +452,15 @@ final class CacheWriter {
 
 	}
 
-	/** An in-flight change, with its value if it is a put, and its start time. */
-	private record Pending(CompletableFuture<?> done, @Nullable ValueWrapper value, long nanos) {
+	/**
+	 * An in-flight change.
+	 *
+	 * @param value the value, if it is a put
+	 * @param nanos its start time
+	 * @param followed whether a later put waits for it
+	 */
+	private record Pending(CompletableFuture<?> done, @Nullable ValueWrapper value, long nanos, Author author,
+			AtomicBoolean followed) {
 
 	}
 

@@ -134,7 +134,7 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 		Long missed = (open != null) ? open.unregistered.remove(cache) : null;
 		if (open != null && missed != null) {
 			// A running transaction may be older than that change.
-			copy.apply(new CacheChange(true, cache, EntryId.ALL), open.period, missed);
+			copy.apply(new CacheChange(true, cache, EntryId.ALL), open.period, missed, null);
 		}
 	}
 
@@ -492,7 +492,7 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 				this.unregistered.put(change.cache(), next.getModRevision());
 			}
 			else if (!own) {
-				copy.apply(change, this.period, next.getModRevision());
+				copy.apply(change, this.period, next.getModRevision(), null);
 			}
 			return true;
 		}

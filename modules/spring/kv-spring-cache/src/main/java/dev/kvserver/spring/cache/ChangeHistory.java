@@ -7,6 +7,8 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
+import org.jspecify.annotations.Nullable;
+
 import static java.util.Objects.requireNonNull;
 
 /**
@@ -15,49 +17,84 @@ import static java.util.Objects.requireNonNull;
  */
 final class ChangeHistory {
 
-	/** The result of {@link #count} if the history does not reach back far enough. */
-	static final int UNKNOWN = Integer.MAX_VALUE;
-
 	private static final int MAX_CHANGES = 8192;
 
 	private final NavigableMap<Long, EntryId> byRevision = new TreeMap<>();
 
 	private final Map<EntryId, NavigableSet<Long>> byId = new HashMap<>();
 
+	/** The authors of the changes that this instance has made, by revision. */
+	private final Map<Long, Author> authors = new HashMap<>();
+
 	/** The changes up to this revision may be missing. */
 	private long forgottenRevision;
 
-	/** Adds a change. Idempotent, and the changes may arrive in any order. */
-	void add(EntryId id, long revision) {
+	/**
+	 * The author of all missing changes after {@link #othersForgottenRevision}. A
+	 * transaction with many puts would otherwise push its own start out of the history.
+	 */
+	private @Nullable Author forgottenAuthor;
+
+	private long othersForgottenRevision;
+
+	/**
+	 * Adds a change. Idempotent, and the changes may arrive in any order.
+	 * @param author {@code null} if it is not known
+	 */
+	void add(EntryId id, long revision, @Nullable Author author) {
+		if (author != null) {
+			this.authors.put(revision, author);
+		}
 		if (this.byRevision.putIfAbsent(revision, id) == null) {
 			this.byId.computeIfAbsent(id, (absent) -> new TreeSet<>()).add(revision);
 		}
 		if (this.byRevision.size() > MAX_CHANGES) {
 			Map.Entry<Long, EntryId> oldest = this.byRevision.pollFirstEntry();
-			this.forgottenRevision = Math.max(this.forgottenRevision, oldest.getKey());
-			NavigableSet<Long> revisions = requireNonNull(this.byId.get(oldest.getValue()));
-			revisions.remove(oldest.getKey());
-			if (revisions.isEmpty()) {
-				this.byId.remove(oldest.getValue());
-			}
+			forget(oldest.getValue(), oldest.getKey());
 		}
 	}
 
-	/** Counts the changes that affect an entry between two revisions, both exclusive. */
-	int count(EntryId id, long after, long end) {
-		if (after < this.forgottenRevision) {
-			return UNKNOWN;
+	private void forget(EntryId id, long revision) {
+		Author author = this.authors.remove(revision);
+		if (author == null || !author.equals(this.forgottenAuthor)) {
+			this.forgottenAuthor = author;
+			this.othersForgottenRevision = this.forgottenRevision;
 		}
-		return countExactly(id, after, end) + countExactly(EntryId.ALL, after, end)
-				+ (id.isLocal() ? countExactly(EntryId.ALL_LOCAL, after, end) : 0);
+		this.forgottenRevision = Math.max(this.forgottenRevision, revision);
+		NavigableSet<Long> revisions = requireNonNull(this.byId.get(id));
+		revisions.remove(revision);
+		if (revisions.isEmpty()) {
+			this.byId.remove(id);
+		}
 	}
 
-	private int countExactly(EntryId id, long after, long end) {
+	/**
+	 * Whether an entry is known to meet a condition before a revision. It is not known if
+	 * the history does not reach back far enough.
+	 */
+	boolean meets(EntryId id, PutCondition condition, long end) {
+		long known = isOwn(this.forgottenAuthor, condition) ? this.othersForgottenRevision : this.forgottenRevision;
+		return condition.start().revision() >= known && hasOnlyOwnChanges(id, condition, end)
+				&& hasOnlyOwnChanges(EntryId.ALL, condition, end)
+				&& (!id.isLocal() || hasOnlyOwnChanges(EntryId.ALL_LOCAL, condition, end));
+	}
+
+	private boolean hasOnlyOwnChanges(EntryId id, PutCondition condition, long end) {
 		NavigableSet<Long> revisions = this.byId.get(id);
-		return (revisions != null && after < end) ? revisions.subSet(after, false, end, false).size() : 0;
+		long after = condition.start().revision();
+		return revisions == null || after >= end
+				|| revisions.subSet(after, false, end, false)
+					.stream()
+					.allMatch((revision) -> isOwn(this.authors.get(revision), condition));
+	}
+
+	private static boolean isOwn(@Nullable Author author, PutCondition condition) {
+		return author != null && condition.own().test(author);
 	}
 
 	void clear() {
+		this.authors.clear();
+		this.forgottenAuthor = null;
 		this.byRevision.clear();
 		this.byId.clear();
 		this.forgottenRevision = 0;

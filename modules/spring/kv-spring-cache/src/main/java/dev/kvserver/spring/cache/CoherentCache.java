@@ -5,7 +5,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
@@ -27,7 +26,7 @@ import org.springframework.cache.interceptor.CacheErrorHandler;
 import org.springframework.cache.support.SimpleValueWrapper;
 import org.springframework.util.Assert;
 
-import static java.util.Objects.requireNonNullElseGet;
+import static java.util.Objects.requireNonNull;
 
 /**
  * A cache of the {@link KvCacheManager}. Thread-safe.
@@ -71,11 +70,11 @@ final class CoherentCache implements Cache {
 
 	private final @Nullable HeldObjects callersObjects;
 
-	/** The thread's writing transactions before the call of a method that puts. */
-	private final @Nullable Long writesBefore;
+	/** The thread that has created this view, and so has called its method. */
+	private final long callersThread = Thread.currentThread().threadId();
 
-	/** The point before a synchronous method has computed the value that it puts. */
-	private final @Nullable FeedPosition putStart;
+	/** Is {@code null} unless the caller is a method whose result may be a change. */
+	private final @Nullable PutCall call;
 
 	/** The miss of this view's lookup, or {@code null} if there was none. */
 	private volatile @Nullable CacheMiss missed;
@@ -106,10 +105,8 @@ final class CoherentCache implements Cache {
 		this.beginRevision = (this.beginEpoch != null) ? this.beginEpoch.revision() : 0;
 		this.callersTransaction = blocking ? null : threadsTransaction();
 		this.callersObjects = blocking ? null : threadsObjects();
-		this.writesBefore = (this.transactions != null && (caller == Caller.PUT || caller == Caller.ANY_OPERATION))
-				? this.transactions.writes() : null;
-		this.putStart = (caller == Caller.PUT && blocking && transactional)
-				? requireNonNullElseGet(readsSince(), parts.feed()::position) : null;
+		this.call = (transactional && (caller == Caller.PUT || caller == Caller.ANY_OPERATION))
+				? new PutCall(parts.feed(), this.transactions, blocking, caller == Caller.PUT && blocking) : null;
 	}
 
 	/** The state that all views of a cache share. */
@@ -117,6 +114,21 @@ final class CoherentCache implements Cache {
 			ThreadLocal<@Nullable CacheMiss> lastMiss, BoundedWait boundedWait,
 			Supplier<CacheErrorHandler> errorHandler, ChangeFeed feed, @Nullable CacheTransactions transactions,
 			AtomicInteger changingTransactions) {
+
+		/**
+		 * Called on the thread that changes an entry. Later callers no longer wait for
+		 * its load, and the thread's later puts no longer follow its last miss.
+		 * @return that miss, if a value may have been loaded after it
+		 */
+		@Nullable CacheMiss beforeChange(EntryId id) {
+			this.loads.abandon(id);
+			CacheMiss last = this.lastMiss.get();
+			if (last == null || !(id.equals(last.id()) || id.equals(EntryId.ALL))) {
+				return null;
+			}
+			this.lastMiss.remove();
+			return (this.timer.nanoTime() - last.nanos() < SharedValues.MARKER_TIME.toNanos()) ? last : null;
+		}
 
 	}
 
@@ -497,8 +509,7 @@ final class CoherentCache implements Cache {
 
 	private void write(Object key, @Nullable Object value, Consumer<RuntimeException> report) {
 		EntryId id = id(key);
-		CacheMiss earlier = takeLastMiss(id);
-		this.parts.loads().abandon(id);
+		CacheMiss earlier = this.parts.beforeChange(id);
 		this.parts.counts().puts().increment();
 		Object kept;
 		try {
@@ -506,57 +517,55 @@ final class CoherentCache implements Cache {
 		}
 		catch (RuntimeException ex) {
 			// The new value cannot be stored, but the old value is stale, so evict it.
-			var unused = noteEviction(id, this.parts.writer().evict(id, false, false), report);
+			var unused = evict(id, false, false, report);
 			throw ex;
 		}
-		if (mayDependOnATransaction()) {
-			finish(noteEviction(id, this.parts.writer().evict(id, waits(), false), report), report);
-			TransactionCache transaction = transaction();
-			if (transaction != null) {
-				transaction.put(key, id, kept);
-			}
+		TransactionCache transaction = transaction();
+		TransactionSpan surrounding = surrounding();
+		if ((surrounding != null && surrounding.isRolledBack())
+				|| (this.call != null && this.call.mayBeUncommitted())) {
+			finish(evict(id, waits(), false, report), report);
 			return;
 		}
 		hold(id, kept);
-		finish(this.parts.writer().put(key, id, kept, earlier, this.putStart, waits()), report);
-	}
-
-	/**
-	 * Whether a put is made within a transaction, or after its method has run one. Which
-	 * of the two holds for a method with both annotations depends on the order of advice.
-	 */
-	private boolean mayDependOnATransaction() {
-		return this.transactions != null && (this.callersTransaction != null || this.transactions.isActive()
-				|| (this.writesBefore != null && this.writesBefore != this.transactions.writes())
-				|| (!this.blocking && this.transactions.hasReactiveManager()));
-	}
-
-	/**
-	 * Removes and returns this thread's last miss, if the value that is being put may
-	 * have been loaded after that miss.
-	 */
-	private @Nullable CacheMiss takeLastMiss(EntryId id) {
-		CacheMiss last = this.parts.lastMiss().get();
-		if (last == null || !(id.equals(last.id()) || id.equals(EntryId.ALL))) {
-			return null;
+		PutCondition condition = condition(surrounding);
+		if (transaction != null && transaction.isRunning()) {
+			finish(evict(id, waits(), false, report), report);
+			transaction.put(key, id, value, kept, requireNonNull(condition));
+			return;
 		}
-		this.parts.lastMiss().remove();
-		boolean recent = this.parts.timer().nanoTime() - last.nanos() < SharedValues.MARKER_TIME.toNanos();
-		return (recent && this.caller == Caller.UNKNOWN) ? last : null;
+		finish(this.parts.writer()
+			.put(key, id, kept, (this.caller == Caller.UNKNOWN) ? earlier : null, condition, author(), waits()),
+				report);
+	}
+
+	private @Nullable PutCondition condition(@Nullable TransactionSpan surrounding) {
+		if (this.call != null) {
+			return this.call.condition(surrounding);
+		}
+		return (surrounding != null) ? surrounding.condition() : null;
 	}
 
 	/**
 	 * If the entry is not shared, the value is treated as loaded, so other instances are
-	 * not notified.
+	 * not notified. After a transaction has changed the key, it is an ordinary put.
 	 */
 	@Override
 	public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
 		EntryId id = id(key);
-		if (this.parts.writer().isShared(id) && !isChangedInTransaction(key)) {
+		if (isChangedInTransaction(key)) {
+			ValueWrapper own = get(key);
+			if (own == null) {
+				put(key, value);
+			}
+			return own;
+		}
+		TransactionCache transaction = transaction();
+		if (this.parts.writer().isShared(id) && (transaction == null || !transaction.keeps(id))) {
 			Assert.state(!NonBlockingThreads.isCurrent(),
 					"putIfAbsent on a shared cache waits for the store. Call it on a thread that may block");
-			Object found = Futures.join(this.parts.writer().putIfAbsent(key, id, this.parts.format().encode(value)));
-			TransactionCache transaction = transaction();
+			Object found = Futures
+				.join(this.parts.writer().putIfAbsent(key, id, this.parts.format().encode(value), author()));
 			if (found == null && transaction != null) {
 				transaction.evictUnlessCommitted(id, (ex) -> errorHandler().handleCacheEvictError(ex, this, key));
 			}
@@ -594,10 +603,9 @@ final class CoherentCache implements Cache {
 	 */
 	private CompletableFuture<?> evictOtherForms(Object key, Consumer<RuntimeException> report) {
 		List<EntryId> ids = (this.caller != Caller.UNKNOWN) ? this.parts.loads().otherForms(key) : List.of();
-		ids.forEach(this.parts.loads()::abandon);
-		return CompletableFuture.allOf(ids.stream()
-			.map((id) -> noteEviction(id, this.parts.writer().evict(id, waits(), false), report))
-			.toArray(CompletableFuture[]::new));
+		ids.forEach(this.parts::beforeChange);
+		return CompletableFuture
+			.allOf(ids.stream().map((id) -> evict(id, waits(), false, report)).toArray(CompletableFuture[]::new));
 	}
 
 	@Override
@@ -615,17 +623,17 @@ final class CoherentCache implements Cache {
 	 * @param report gets a failure that occurs after this method has returned
 	 */
 	private boolean remove(EntryId id, boolean answers, Consumer<RuntimeException> report) {
-		takeLastMiss(id);
-		this.parts.loads().abandon(id);
+		this.parts.beforeChange(id);
 		this.parts.counts().removals().increment();
 		// Spring ignores the result for an annotated method.
-		CompletableFuture<Boolean> eviction = this.parts.writer()
-			.evict(id, waits(), answers && waits() && this.caller == Caller.UNKNOWN);
-		return Boolean.TRUE.equals(finish(noteEviction(id, eviction, report), report));
+		boolean asks = answers && waits() && this.caller == Caller.UNKNOWN;
+		return Boolean.TRUE.equals(finish(evict(id, waits(), asks, report), report));
 	}
 
-	private CompletableFuture<Boolean> noteEviction(EntryId id, CompletableFuture<Boolean> eviction,
+	/** Sends an eviction, which the caller's transaction repeats when it ends. */
+	private CompletableFuture<Boolean> evict(EntryId id, boolean waits, boolean answers,
 			Consumer<RuntimeException> report) {
+		CompletableFuture<Boolean> eviction = this.parts.writer().evict(id, author(), waits, answers);
 		TransactionCache transaction = transaction();
 		return (transaction != null) ? transaction.evicted(id, eviction, report) : eviction;
 	}
@@ -633,6 +641,22 @@ final class CoherentCache implements Cache {
 	/** Whether a change that this thread makes now waits for the store. */
 	private boolean waits() {
 		return this.blocking && !NonBlockingThreads.isCurrent() && !CacheCall.isFailing();
+	}
+
+	private Author author() {
+		TransactionSpan surrounding = surrounding();
+		if (surrounding != null) {
+			return surrounding.author();
+		}
+		return this.blocking ? Author.current() : new Author(this.callersThread, Author.now());
+	}
+
+	/** Returns the transaction in which, or in whose callback, the caller runs. */
+	private @Nullable TransactionSpan surrounding() {
+		if (this.callersTransaction != null) {
+			return this.callersTransaction.span();
+		}
+		return (this.transactions != null) ? this.transactions.surrounding() : null;
 	}
 
 	private @Nullable TransactionCache transaction() {
@@ -662,21 +686,8 @@ final class CoherentCache implements Cache {
 		if (waits()) {
 			return Futures.join(request);
 		}
-		reportLater(request, report);
+		NonBlockingThreads.reportLater(request, report);
 		return null;
-	}
-
-	@SuppressWarnings("UnnecessaryMethodReference") // hides the pool from the future
-	static void reportLater(CompletableFuture<?> request, Consumer<RuntimeException> report) {
-		// On a small machine, the default executor would start a thread for each failure.
-		var unused = request.exceptionallyAsync((failure) -> {
-			report.accept(unwrap(failure));
-			return null;
-		}, ForkJoinPool.commonPool()::execute);
-	}
-
-	private static RuntimeException unwrap(Throwable wrapper) {
-		return (wrapper.getCause() instanceof RuntimeException cause) ? cause : new CompletionException(wrapper);
 	}
 
 	private CacheErrorHandler errorHandler() {

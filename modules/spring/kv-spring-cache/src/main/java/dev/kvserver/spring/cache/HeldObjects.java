@@ -6,8 +6,6 @@ import java.util.Set;
 
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.util.ClassUtils;
-
 /**
  * The entries whose objects a request holds or, outside of requests, a transaction. A
  * cache without copies hands out its own objects, and a transaction may change them in
@@ -23,8 +21,8 @@ final class HeldObjects {
 
 	/** Whether a caller could change the cache by changing an object that it keeps. */
 	static boolean canChange(@Nullable Object kept) {
-		return kept != null && !(kept instanceof EncodedValue) && !(kept instanceof String)
-				&& !ClassUtils.isPrimitiveWrapper(kept.getClass());
+		return kept != null && !(kept instanceof EncodedValue) && !(kept instanceof String) && !(kept instanceof Enum)
+				&& !(kept instanceof Character) && !CacheKeys.isPlain(kept.getClass());
 	}
 
 	synchronized void add(NearCache cache, EntryId id) {

@@ -45,9 +45,9 @@ import static java.util.Objects.requireNonNullElse;
  * store. An instance sees its own changes at once, and the changes of other instances
  * within {@link KvCacheProperties#getMaxStaleness()}. A cache is created when it is first
  * used, and accepts {@code null} values. Shared caches return copies of their values, and
- * all caches copy a {@code CredentialsContainer} of Spring Security. For other callers, a
- * put in a Spring transaction is an eviction, and they see what a writing transaction
- * loads only after its commit.
+ * all caches copy a {@code CredentialsContainer} of Spring Security. Other callers see
+ * what a Spring transaction puts, and what a writing one loads, only after its commit. A
+ * {@code null} key causes a {@link NullPointerException}.
  * <p>
  * If the store fails, a lookup is a miss rather than an error. Puts and evictions block
  * until the store has acknowledged them, and throw the exceptions of {@link KvClient}

@@ -127,14 +127,10 @@ final class NearCache {
 		return Math.max(clearedAt(id), this.evictedAt[slot(id)]) > revision;
 	}
 
-	/**
-	 * Counts the known changes of an entry after a point and before a revision.
-	 * @return {@link ChangeHistory#UNKNOWN} if the point is too old
-	 */
-	synchronized int countChanges(EntryId id, FeedPosition after, long endRevision) {
-		FeedEpoch epoch = after.epoch();
-		return (epoch != null && !epoch.hasEnded()) ? this.history.count(id, after.revision(), endRevision)
-				: ChangeHistory.UNKNOWN;
+	/** Whether the known changes of an entry before a revision meet a condition. */
+	synchronized boolean meets(EntryId id, PutCondition condition, long endRevision) {
+		FeedEpoch epoch = condition.start().epoch();
+		return epoch != null && !epoch.hasEnded() && this.history.meets(id, condition, endRevision);
 	}
 
 	/** Stores a value that was loaded after a miss, unless it is obsolete. */
@@ -176,12 +172,15 @@ final class NearCache {
 		this.entries.put(entry.key, entry);
 	}
 
-	/** Applies a change made by any instance. Idempotent. */
-	synchronized void apply(CacheChange change, FeedEpoch epoch, long revision) {
+	/**
+	 * Applies a change made by any instance. Idempotent.
+	 * @param author {@code null} if it is not known
+	 */
+	synchronized void apply(CacheChange change, FeedEpoch epoch, long revision, @Nullable Author author) {
 		if (epoch.hasEnded()) {
 			return;
 		}
-		this.history.add(change.id(), revision);
+		this.history.add(change.id(), revision, author);
 		if (change.id().equals(EntryId.ALL)) {
 			this.clearedAt = Math.max(this.clearedAt, revision);
 		}

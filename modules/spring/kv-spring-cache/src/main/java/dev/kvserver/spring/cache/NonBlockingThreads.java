@@ -1,9 +1,11 @@
 package dev.kvserver.spring.cache;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinWorkerThread;
+import java.util.function.Consumer;
 
 import dev.kvserver.api.internal.DaemonThreads;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +74,20 @@ final class NonBlockingThreads {
 			return null;
 		});
 		return resumed;
+	}
+
+	/** Reports the failure of a request that its caller does not wait for. */
+	@SuppressWarnings("UnnecessaryMethodReference") // hides the pool from the future
+	static void reportLater(CompletableFuture<?> request, Consumer<RuntimeException> report) {
+		// On a small machine, the default executor would start a thread for each failure.
+		var unused = request.exceptionallyAsync((failure) -> {
+			report.accept(unwrap(failure));
+			return null;
+		}, ForkJoinPool.commonPool()::execute);
+	}
+
+	private static RuntimeException unwrap(Throwable wrapper) {
+		return (wrapper.getCause() instanceof RuntimeException cause) ? cause : new CompletionException(wrapper);
 	}
 
 	/**

@@ -41,9 +41,9 @@ final class ReactiveTransactions {
 	private static IllegalStateException refusal(Method method) {
 		return new IllegalStateException("The method " + ClassUtils.getQualifiedMethodName(method)
 				+ " uses a cache within a reactive transaction, so the cache could keep a value that is replaced or "
-				+ "rolled back. Call it before or after the transaction, or move its cache annotations to a method "
-				+ "that calls the transactional one. If no cache holds rows of the database, set "
-				+ "'kv.cache.transaction-aware' to false");
+				+ "rolled back. That includes a read-only transaction, which can read a row that has been replaced "
+				+ "since it began. Call it before or after the transaction, or move its cache annotations to a method "
+				+ "that calls the transactional one");
 	}
 
 }

@@ -216,12 +216,14 @@ final class SharedValues {
 	/**
 	 * Sets a value. If the miss has a marker and the key has been evicted since the miss,
 	 * the value may be stale, so the key is deleted instead.
+	 * @param evicts whether the put also counts as an eviction for earlier misses
 	 */
-	CompletableFuture<TxnResponse> put(CacheMiss miss, ByteString value, RequestOp announcement) {
+	CompletableFuture<TxnResponse> put(CacheMiss miss, ByteString value, boolean evicts, RequestOp announcement) {
 		Write.Transaction txn = expiring(this.timeToLive, (lease) -> TxnRequest.newBuilder()
 			.addAllCompare(
 					(miss.marker() > 0) ? List.of(Requests.createdAt(markerKey(miss), miss.marker())) : List.of())
 			.addSuccess(putOp(miss, value, lease))
+			.addAllSuccess(evicts ? List.of(deleteOp(this.misses, miss.id())) : List.of())
 			.addSuccess(announcement)
 			.addFailure(deleteOp(this.values, miss.id()))
 			// A load that is running may have read the old value.

@@ -23,10 +23,10 @@ import org.springframework.cache.support.SimpleValueWrapper;
  * the keys that it has changed. What it puts or loads may never be committed, and stays
  * here until then.
  * <p>
- * The value of a changed key is never published, since a commit does not prove that the
- * change was stored: after an error that the application has caught, PostgreSQL rolls
- * back and reports success. Any other value may come from an old snapshot, so it is only
- * published if nobody has changed its key since the transaction began.
+ * Even a committed value can be obsolete: it may come from an old snapshot, or another
+ * transaction may have committed later but reached the cache first. A put is therefore
+ * only published if nobody else has changed its key since the transaction began. For a
+ * load, the transaction's own changes count too, since it may have preceded the write.
  */
 final class TransactionCache {
 
@@ -35,7 +35,7 @@ final class TransactionCache {
 
 	private final CoherentCache.Parts parts;
 
-	private final FeedPosition start;
+	private final TransactionSpan span;
 
 	private final boolean readOnly;
 
@@ -46,7 +46,7 @@ final class TransactionCache {
 	private final Map<EntryId, Consumer<RuntimeException>> changes = new LinkedHashMap<>();
 
 	/** The entries that were set atomically, and must not outlast a rollback. */
-	private final Map<EntryId, Consumer<RuntimeException>> tentative = new HashMap<>();
+	private final Map<EntryId, Tentative> tentative = new HashMap<>();
 
 	private boolean ended;
 
@@ -55,10 +55,34 @@ final class TransactionCache {
 	/** Whether the store has failed, so that it is not waited for again. */
 	private volatile boolean failing;
 
-	TransactionCache(CoherentCache.Parts parts, FeedPosition start, boolean readOnly) {
+	TransactionCache(CoherentCache.Parts parts, TransactionSpan span, boolean readOnly) {
 		this.parts = parts;
-		this.start = start;
+		this.span = span;
 		this.readOnly = readOnly;
+	}
+
+	TransactionSpan span() {
+		return this.span;
+	}
+
+	synchronized boolean isRunning() {
+		return !this.ended;
+	}
+
+	/** Whether the transaction has a value that only it knows. */
+	synchronized boolean keeps(EntryId id) {
+		Value value = this.values.get(id);
+		return value != null && !value.published();
+	}
+
+	/** Whether a commit leaves an entry in the cache that a rollback would not. */
+	synchronized boolean dependsOnTheCommit() {
+		return !this.tentative.isEmpty()
+				|| this.values.values().stream().anyMatch((value) -> value.put() != null || isPublishable(value));
+	}
+
+	private boolean isPublishable(Value load) {
+		return !load.published() && !hasChanged(load.miss().id());
 	}
 
 	/** Whether the common entry of a key may be older than this transaction's rows. */
@@ -87,9 +111,16 @@ final class TransactionCache {
 		}
 		CacheMiss miss = value.miss();
 		NearCache copy = this.parts.copy();
-		boolean current = lookup.epoch() != null && lookup.nanos() - miss.nanos() < copy.timeToLiveNanos()
-				&& copy.countChanges(miss.id(), new FeedPosition(miss.epoch(), miss.revision()), Long.MAX_VALUE) == 0;
-		return current ? new SimpleValueWrapper(value.kept()) : null;
+		// The eviction before a put can still be in flight. Later own changes remove the
+		// value themselves.
+		PutCondition unchanged = new PutCondition(new FeedPosition(miss.epoch(), miss.revision()),
+				(author) -> value.put() != null && value.put().condition().own().test(author), false);
+		if (lookup.nanos() - miss.nanos() >= copy.timeToLiveNanos()
+				|| !copy.meets(miss.id(), unchanged, Long.MAX_VALUE)) {
+			this.values.remove(lookup.id());
+			return null;
+		}
+		return (lookup.epoch() != null) ? new SimpleValueWrapper(value.kept()) : null;
 	}
 
 	/**
@@ -100,17 +131,24 @@ final class TransactionCache {
 		boolean publishes;
 		synchronized (this) {
 			publishes = readsCommittedRows() && !hasChanged(miss.id());
-			keep(new Value(miss, kept, publishes));
+			Value present = this.values.get(miss.id());
+			// The loader itself may have put the key.
+			if (present == null || present.put() == null) {
+				keep(new Value(miss, kept, Author.now(), publishes, null));
+			}
 		}
-		return publishes ? this.parts.loads().fill(miss, kept, this.start) : CompletableFuture.allOf();
+		return publishes ? this.parts.loads().fill(miss, kept, this.span.start()) : CompletableFuture.allOf();
 	}
 
 	/**
-	 * Keeps the value of a put for this transaction alone, after its key was
-	 * {@linkplain #evicted evicted}.
+	 * Keeps the value of a put until the commit, after its key was {@linkplain #evicted
+	 * evicted}.
 	 */
-	synchronized void put(Object key, EntryId id, @Nullable Object kept) {
-		keep(new Value(this.parts.copy().miss(key, id, this.parts.feed().epoch()), kept, false));
+	synchronized void put(Object key, EntryId id, @Nullable Object value, @Nullable Object kept,
+			PutCondition condition) {
+		FeedPosition now = FeedPosition.of(this.parts.feed().epoch());
+		CacheMiss miss = new CacheMiss(key, id, now.epoch(), now.revision(), this.parts.timer().nanoTime(), 0);
+		keep(new Value(miss, kept, Author.now(), false, new Put(value, condition)));
 	}
 
 	private void keep(Value value) {
@@ -149,57 +187,94 @@ final class TransactionCache {
 
 	/** Notes an entry that others can see already, and that a rollback must evict. */
 	synchronized void evictUnlessCommitted(EntryId id, Consumer<RuntimeException> report) {
-		this.tentative.put(id, report);
+		this.tentative.put(id, new Tentative(Author.now(), report));
 	}
 
-	/** Drops all values, since some may reflect changes that were rolled back. */
-	synchronized void dropValues() {
-		this.values.clear();
+	/** Drops the objects that a transaction which was rolled back may have changed. */
+	synchronized void dropChangeableValues() {
+		this.values.values().removeIf((value) -> HeldObjects.canChange(value.kept()));
 	}
 
-	synchronized void rolledBackToSavepoint() {
-		dropValues();
-		this.tentative.forEach((id, report) -> {
-			var unused = evicted(id, this.parts.writer().evict(id, false, false), report);
+	/** Undoes what has followed a savepoint, which was set at the given time. */
+	synchronized void rolledBackTo(long time) {
+		dropChangeableValues();
+		this.values.values().removeIf((value) -> value.time() > time);
+		Map.copyOf(this.tentative).forEach((id, entry) -> {
+			if (entry.time() > time) {
+				this.tentative.remove(id);
+				var unused = evicted(id, evict(id, false), entry.report());
+			}
 		});
-		this.tentative.clear();
 	}
 
 	/**
-	 * Repeats the evictions, and publishes the other loads after a commit.
+	 * Publishes the values after a commit, and repeats the evictions of all other keys.
 	 * @param failures gets the exceptions that the error handler throws
 	 */
 	void end(boolean committed, Consumer<RuntimeException> failures) {
-		List<Value> committedValues;
+		Map<EntryId, Value> committedValues;
 		synchronized (this) {
 			this.ended = true;
 			this.committed = committed;
-			committedValues = committed ? List.copyOf(this.values.values()) : List.of();
+			committedValues = committed ? new LinkedHashMap<>(this.values) : Map.of();
 			this.values.clear();
 			if (!this.changes.isEmpty()) {
 				this.parts.changingTransactions().decrementAndGet();
 			}
-			if (!committed) {
-				this.tentative.forEach(this.changes::putIfAbsent);
-			}
+			this.tentative.forEach((id, entry) -> {
+				if (!committed || !this.parts.copy().meets(id, this.span.condition(), Long.MAX_VALUE)) {
+					this.changes.putIfAbsent(id, entry.report());
+				}
+			});
 		}
 		Steps steps = new Steps(failures);
+		Consumer<RuntimeException> cleared = this.changes.get(EntryId.ALL);
+		if (cleared != null) {
+			steps.add(evict(EntryId.ALL, waits()), cleared);
+			steps.await();
+		}
 		this.changes.forEach((id, report) -> {
-			if (id.equals(EntryId.ALL) || !this.changes.containsKey(EntryId.ALL)) {
-				steps.add(evict(id), report);
+			Value value = committedValues.get(id);
+			if (value != null && value.put() != null && isUnmodified(value.put().original(), value.kept())) {
+				steps.add(publish(value, value.put().condition()), report);
+			}
+			else if (cleared == null) {
+				steps.add(evict(id, waits()), report);
 			}
 		});
-		for (Value value : committedValues) {
-			if (!value.published() && !hasChanged(value.miss().id())) {
-				steps.add(this.parts.loads().fill(value.miss(), value.kept(), this.start), failures);
+		for (Value value : committedValues.values()) {
+			if (isPublishable(value)) {
+				steps.add(this.parts.loads().fill(value.miss(), value.kept(), this.span.start()), failures);
 			}
 		}
 		steps.await();
 	}
 
-	private CompletableFuture<?> evict(EntryId id) {
-		this.parts.loads().abandon(id);
-		return this.parts.writer().evict(id, waits(), false);
+	/**
+	 * Whether a copy still equals its object. The commit can have changed that, as when
+	 * JPA raises the version of an entity, but so can a caller, without storing it.
+	 */
+	private static boolean isUnmodified(@Nullable Object original, @Nullable Object kept) {
+		try {
+			return original == null || !(kept instanceof EncodedValue copy)
+					|| copy.bytes().equals(copy.codec().encode(original));
+		}
+		catch (RuntimeException ex) {
+			// It could be encoded when it was put.
+			return false;
+		}
+	}
+
+	private CompletableFuture<?> publish(Value value, PutCondition condition) {
+		CacheMiss miss = value.miss();
+		this.parts.beforeChange(miss.id());
+		return this.parts.writer()
+			.put(miss.key(), miss.id(), value.kept(), null, condition, this.span.author(), waits());
+	}
+
+	private CompletableFuture<Boolean> evict(EntryId id, boolean waits) {
+		this.parts.beforeChange(id);
+		return this.parts.writer().evict(id, this.span.author(), waits, false);
 	}
 
 	private boolean waits() {
@@ -219,7 +294,7 @@ final class TransactionCache {
 
 		void add(CompletableFuture<?> request, Consumer<RuntimeException> report) {
 			if (!waits()) {
-				CoherentCache.reportLater(request, report);
+				NonBlockingThreads.reportLater(request, report);
 				return;
 			}
 			this.running.add(() -> {
@@ -250,8 +325,21 @@ final class TransactionCache {
 
 	}
 
-	/** A value, which is valid until its key changes after the miss. */
-	private record Value(CacheMiss miss, @Nullable Object kept, boolean published) {
+	/**
+	 * A value, which is valid until its key changes after the miss.
+	 *
+	 * @param time when it was {@linkplain Author#now() loaded or put}
+	 * @param put {@code null} if it was loaded
+	 */
+	private record Value(CacheMiss miss, @Nullable Object kept, long time, boolean published, @Nullable Put put) {
+
+	}
+
+	private record Put(@Nullable Object original, PutCondition condition) {
+
+	}
+
+	private record Tentative(long time, Consumer<RuntimeException> report) {
 
 	}
 

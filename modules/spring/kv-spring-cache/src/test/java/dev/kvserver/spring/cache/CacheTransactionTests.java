@@ -124,7 +124,7 @@ class CacheTransactionTests {
 	}
 
 	@Test
-	void clearIsRepeatedAndPutsStayPrivate() {
+	void clearIsRepeatedBeforeThePutsArePublished() {
 		this.one.write((status) -> {
 			this.one.books().save(3, "replaced");
 			this.one.books().renameAll("new");
@@ -133,7 +133,7 @@ class CacheTransactionTests {
 			assertThat(this.one.books().title(1)).isEqualTo("new");
 			assertThat(this.one.instance().cache().get(2L, String.class)).isEqualTo("saved");
 		});
-		assertThat(this.one.instance().cache().get(2L)).isNull();
+		assertThat(this.one.instance().cache().get(2L, String.class)).isEqualTo("saved");
 		assertEverywhere(1, "new");
 		assertEverywhere(2, "saved");
 		assertEverywhere(3, "new");
@@ -346,6 +346,7 @@ class CacheTransactionTests {
 		}
 		assertThat(this.loads).hasValue(2);
 		LongStream.rangeClosed(3, BOOKS).forEach((id) -> assertThat(this.one.books().title(id)).isEqualTo("new"));
+		assertThat(this.loads).hasValue(2);
 	}
 
 	@Test

@@ -4,7 +4,6 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -32,10 +31,6 @@ import static org.assertj.core.api.Assertions.assertThat;
  * first program, and {@code -Dkv.programs} their number.
  */
 class GeneratedProgramsTests {
-
-	/** The kinds of differences that are known faults. */
-	private static final Set<String> EXPECTED = Set.of("lost put in a callback", "lost put in a transaction",
-			"lost put outside of transactions");
 
 	@ParameterizedTest(name = "shared: {0}")
 	@ValueSource(booleans = { false, true })
@@ -66,7 +61,7 @@ class GeneratedProgramsTests {
 				CacheProgram program = CacheProgram.generate(seed);
 				Difference found = judge.compare(program).orElse(null);
 				if (found != null && !differences.containsKey(found.kind())) {
-					CacheProgram smallest = EXPECTED.contains(found.kind()) ? program : program.shrink(
+					CacheProgram smallest = program.shrink(
 							(other) -> judge.compare(other).map(Difference::kind).equals(Optional.of(found.kind())));
 					differences.put(found.kind(), "%n%s, with -Dkv.seed=%d:%n  %s%n  %s".formatted(found.kind(), seed,
 							smallest, judge.compare(smallest).orElse(found).detail()));
@@ -76,7 +71,6 @@ class GeneratedProgramsTests {
 		finally {
 			database.dispose();
 		}
-		differences.keySet().removeAll(EXPECTED);
 		assertThat(differences).withFailMessage(() -> String.join("", differences.values())).isEmpty();
 	}
 

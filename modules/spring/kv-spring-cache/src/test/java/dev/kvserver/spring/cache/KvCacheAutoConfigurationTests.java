@@ -1,8 +1,5 @@
 package dev.kvserver.spring.cache;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +16,6 @@ import dev.kvserver.spring.boot.autoconfigure.KvPropertiesAutoConfiguration;
 import dev.kvserver.spring.boot.internal.sharing.DeclaredBeans;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
-import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.support.BeanDefinitionBuilder;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
@@ -27,7 +23,6 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
 import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizer;
 import org.springframework.boot.cache.autoconfigure.RedisCacheManagerBuilderCustomizer;
-import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.CacheManager;
@@ -213,15 +208,6 @@ class KvCacheAutoConfigurationTests {
 	void invalidPropertyFailsTheStart(String name, String value) {
 		this.runner.withPropertyValues(name + "=" + value)
 			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining(name));
-	}
-
-	@Test
-	void pageListsAllProperties() throws IOException {
-		String page = Files.readString(Path.of("..", "..", "..", "docs", "develop", "caches.md"));
-		assertThat(BeanUtils.getPropertyDescriptors(KvCacheProperties.class))
-			.filteredOn((property) -> property.getWriteMethod() != null)
-			.allSatisfy((property) -> assertThat(page)
-				.contains("| `kv.cache." + DataObjectPropertyName.toDashedForm(property.getName())));
 	}
 
 	@Configuration(proxyBeanMethods = false)

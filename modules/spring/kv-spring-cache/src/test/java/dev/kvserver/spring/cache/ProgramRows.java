@@ -82,7 +82,8 @@ final class ProgramRows implements AutoCloseable {
 	}
 
 	String nextText() {
-		return "value " + (++this.writes);
+		this.writes++;
+		return "value " + this.writes;
 	}
 
 	@Nullable String write(Place place, int key, @Nullable String text, long time) {
@@ -118,7 +119,8 @@ final class ProgramRows implements AutoCloseable {
 	}
 
 	void catchAnError() {
-		this.jdbc.update("insert into cached (id) values (?)", -(++this.writes));
+		this.writes++;
+		this.jdbc.update("insert into cached (id) values (?)", -this.writes);
 		assertThatExceptionOfType(DuplicateKeyException.class)
 			.isThrownBy(() -> this.jdbc.update("insert into cached (id) values (?)", -this.writes));
 		if (!this.abortsAfterAnError) {

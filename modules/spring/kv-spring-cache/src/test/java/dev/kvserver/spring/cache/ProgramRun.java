@@ -136,6 +136,11 @@ final class ProgramRun {
 	}
 
 	private void read(Place place, Action action, int key) {
+		if (action == Action.PUT_IF_ABSENT && this.shared && place.surrounding() != null
+				&& place.surrounding().snapshot) {
+			// Others would see the snapshot's row until the transaction ends.
+			return;
+		}
 		Optional<String> promise = this.promises.promised(place, key);
 		CachedTable.Methods methods = table(place).methods();
 		Cache cache = table(place).cache();
