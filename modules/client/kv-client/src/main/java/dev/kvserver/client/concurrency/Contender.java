@@ -113,6 +113,9 @@ final class Contender {
 
 	private volatile List<LockSpec> followers = List.of();
 
+	private volatile Consumer<OwnedKey> onQueued = (key) -> {
+	};
+
 	/** When the ownership was granted, by the timer's clock. */
 	private volatile long grantedNanos;
 
@@ -152,6 +155,13 @@ final class Contender {
 
 	LockSpec spec() {
 		return this.spec;
+	}
+
+	/**
+	 * Sets the receiver of each key with which this contender waits, before the start.
+	 */
+	void onQueued(Consumer<OwnedKey> receiver) {
+		this.onQueued = receiver;
 	}
 
 	/** Sets the candidates for the {@link #followers()}, before the start. */
@@ -567,6 +577,7 @@ final class Contender {
 
 	private void await(OwnedKey position) {
 		this.queued = position;
+		this.onQueued.accept(position);
 		PredecessorWait next = new PredecessorWait((read) -> inSpan(() -> this.reader.readAsync(read)),
 				this.reader::stream, this.spec.queuePrefix(), position.key(), position.token(), this.spec.permits(),
 				this.spec::waitsFor);

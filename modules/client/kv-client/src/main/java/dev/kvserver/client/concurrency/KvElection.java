@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.client.internal.lease.CandidacyListener;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -229,6 +230,9 @@ public final class KvElection implements AutoCloseable {
 			next = new Contender(this.reader, this.writer, this.scheduler, caller, this.sessions, this.spec,
 					Contender.Wait.UNLIMITED, this::ended);
 			this.contender = next;
+		}
+		if (this.listener instanceof CandidacyListener candidacy) {
+			next.onQueued((key) -> dispatch(() -> candidacy.onQueued(key)));
 		}
 		Futures.onDone(next.outcome(), (won, failure) -> decided((OwnedKey) won, failure));
 		next.start();
@@ -556,6 +560,9 @@ public final class KvElection implements AutoCloseable {
 			this.first = sorted.isEmpty() ? null : sorted.get(0);
 			if (!sorted.isEmpty()) {
 				KvElection.this.leaderToken = sorted.getFirst().createRevision();
+			}
+			if (KvElection.this.listener instanceof CandidacyListener candidacy) {
+				candidacy.onCandidatesChanged();
 			}
 		}
 

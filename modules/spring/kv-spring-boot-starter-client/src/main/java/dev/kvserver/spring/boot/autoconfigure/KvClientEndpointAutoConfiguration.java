@@ -2,7 +2,9 @@ package dev.kvserver.spring.boot.autoconfigure;
 
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.spring.boot.internal.actuator.KvClientEndpoint;
+import dev.kvserver.spring.boot.internal.actuator.KvJobsEndpoint;
 import dev.kvserver.spring.boot.internal.actuator.SecretSanitizer;
+import dev.kvserver.spring.boot.job.KvJobs;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
@@ -18,7 +20,8 @@ import org.springframework.core.env.Environment;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for the endpoint {@code kv} without
- * an embedded server, and for masking secrets in other endpoints.
+ * an embedded server, for the endpoint {@code kvjobs}, and for masking secrets in other
+ * endpoints.
  */
 @AutoConfiguration(after = KvCoordinationAutoConfiguration.class)
 @ConditionalOnClass({ Endpoint.class, ConditionalOnAvailableEndpoint.class })
@@ -37,6 +40,14 @@ public final class KvClientEndpointAutoConfiguration {
 	@ConditionalOnAvailableEndpoint
 	KvClientEndpoint kvClientEndpoint(BeanFactory beans) {
 		return new KvClientEndpoint(beans);
+	}
+
+	@Bean
+	@ConditionalOnBean(KvJobs.class)
+	@ConditionalOnMissingBean
+	@ConditionalOnAvailableEndpoint
+	KvJobsEndpoint kvJobsEndpoint(KvJobs jobs) {
+		return new KvJobsEndpoint(jobs);
 	}
 
 }

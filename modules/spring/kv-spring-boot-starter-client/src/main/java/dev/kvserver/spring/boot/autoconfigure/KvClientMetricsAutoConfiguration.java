@@ -6,6 +6,7 @@ import dev.kvserver.spring.boot.internal.actuator.BudgetMeters;
 import dev.kvserver.spring.boot.internal.actuator.ClientMeters;
 import dev.kvserver.spring.boot.internal.actuator.CoordinationMeters;
 import dev.kvserver.spring.boot.internal.actuator.EncryptionMeters;
+import dev.kvserver.spring.boot.internal.actuator.JobMeters;
 import dev.kvserver.spring.boot.internal.actuator.ListenerMeters;
 import dev.kvserver.spring.boot.internal.job.JobRegistry;
 import dev.kvserver.spring.boot.internal.listener.KvListenerBeanPostProcessor;
@@ -24,7 +25,7 @@ import org.springframework.core.annotation.Order;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for the meters of locks, leaders,
- * listeners and budgets, and {@code grpc.client.*} for calls to external servers.
+ * jobs, listeners and budgets, and {@code grpc.client.*} for calls to external servers.
  * <p>
  * All beans are binders, and none depends on the registry. The registry depends on the
  * application's filters and customizers, and the classes that declare them may need locks
@@ -38,9 +39,14 @@ public final class KvClientMetricsAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	CoordinationMeters kvCoordinationMeters(ObjectProvider<KvLeadership> leadership, ObjectProvider<KvLocks> locks,
-			ObjectProvider<JobRegistry> jobs) {
-		return new CoordinationMeters(leadership, locks, jobs);
+	CoordinationMeters kvCoordinationMeters(ObjectProvider<KvLeadership> leadership, ObjectProvider<KvLocks> locks) {
+		return new CoordinationMeters(leadership, locks);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	JobMeters kvJobMeters(ObjectProvider<JobRegistry> jobs) {
+		return new JobMeters(jobs);
 	}
 
 	@Bean

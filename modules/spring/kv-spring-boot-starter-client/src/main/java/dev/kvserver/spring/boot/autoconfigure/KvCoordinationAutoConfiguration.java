@@ -10,13 +10,15 @@ import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.internal.runtime.ProcessIdentity;
 import dev.kvserver.spring.boot.internal.coordination.ExecutorsFirst;
 import dev.kvserver.spring.boot.internal.coordination.LockLifecycle;
+import dev.kvserver.spring.boot.internal.job.JobProcessorInstaller;
 import dev.kvserver.spring.boot.internal.job.JobRegistry;
-import dev.kvserver.spring.boot.internal.job.ScheduledJobs;
+import dev.kvserver.spring.boot.internal.job.StoredJobs;
 import dev.kvserver.spring.boot.internal.leader.KvLeaderOnlyBeanPostProcessor;
 import dev.kvserver.spring.boot.internal.leader.LeadershipLifecycle;
 import dev.kvserver.spring.boot.internal.lock.KvLockedBeanPostProcessor;
 import dev.kvserver.spring.boot.internal.lock.LockName;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
+import dev.kvserver.spring.boot.job.KvJobs;
 import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import dev.kvserver.spring.boot.lock.KvLocked;
 import dev.kvserver.spring.boot.properties.KvLeaderProperties;
@@ -40,10 +42,11 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} for locks and counters, and for
- * methods annotated with {@link KvLocked} or {@link KvLeaderOnly}.
+ * {@link EnableAutoConfiguration Auto-configuration} for locks, counters and jobs, and
+ * for methods annotated with {@link KvLocked} or {@link KvLeaderOnly}.
  */
 @AutoConfiguration(after = KvClientAutoConfiguration.class)
 @ConditionalOnBean(KvClient.class)
@@ -136,15 +139,23 @@ public final class KvCoordinationAutoConfiguration {
 	@Bean
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 	@ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
-	static ScheduledJobs kvScheduledJobs(ConfigurableListableBeanFactory beans) {
-		return new ScheduledJobs(beans);
+	static JobProcessorInstaller kvJobProcessorInstaller() {
+		return new JobProcessorInstaller();
 	}
 
 	@Bean
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 	@ConditionalOnMissingBean
-	JobRegistry kvJobRegistry() {
-		return new JobRegistry();
+	static JobRegistry kvJobRegistry(ObjectProvider<LeadershipLifecycle> leadership) {
+		return new JobRegistry(leadership);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean(KvJobs.class)
+	StoredJobs kvJobs(ObjectProvider<KvClient> clients, ObjectProvider<LeadershipLifecycle> leadership,
+			JobRegistry registry, Environment environment) {
+		return new StoredJobs(SingletonSupplier.of(clients::getObject), SingletonSupplier.of(leadership::getObject),
+				registry, applicationName(environment));
 	}
 
 	/** Calls all listeners of the application. */

@@ -15,8 +15,10 @@ import org.springframework.aot.hint.annotation.Reflective;
  * {@code null}, an empty {@code Optional} or an empty publisher.
  * <p>
  * A scheduled method is a <em>job</em>, which is named after its bean and its method, as
- * in {@code invoices.send}. The leader records each of its turns in the store, so that
- * the schedule holds for the application as a whole:
+ * in {@code invoices.send}. It runs in the oldest candidate that has scheduled it, which
+ * is the leader if all instances have the same jobs. For its turns, that candidate counts
+ * as the leader in all that follows. It records each turn in the store, so that the
+ * schedule holds for the application as a whole:
  * <ul>
  * <li>No turn begins twice, and the turns of a job do not overlap within an instance.
  * While the record cannot be written, the turn waits.</li>
@@ -31,7 +33,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * </ul>
  * Nothing is recorded for a schedule whose period is at most
  * {@code kv.leader.time-to-live}, for a prototype bean, or for a call that the
- * application makes itself.
+ * application makes itself. To run or pause a job from any instance, use
+ * {@link dev.kvserver.spring.boot.job.KvJobs}.
  * <p>
  * If the leadership is lost while the method runs, the method's thread is interrupted
  * before another instance can become the leader. A method that ignores the interruption

@@ -22,6 +22,10 @@ public interface KvLeadership {
 	 * Returns the leadership of a role, and makes this instance a candidate for it. Must
 	 * be called before each piece of work that requires the leadership. Does not wait for
 	 * the election.
+	 * <p>
+	 * On the thread that runs the turn of a job, the result is the right to run that job,
+	 * even if this instance is not the leader. Its token increases from one runner of the
+	 * job to the next.
 	 * @param role the role, not empty
 	 * @return the leadership, or {@code null} if this instance is not the leader, or may
 	 * not be the leader anymore

@@ -1,18 +1,13 @@
 package dev.kvserver.spring.boot.internal.actuator;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import java.util.function.Supplier;
 
 import dev.kvserver.client.concurrency.KvLockListener;
 import dev.kvserver.client.concurrency.KvLocks;
-import dev.kvserver.spring.boot.internal.job.JobRegistry;
-import dev.kvserver.spring.boot.internal.job.JobReport;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import dev.kvserver.spring.boot.leader.KvLeadershipGrantedEvent;
 import io.micrometer.core.instrument.Counter;
@@ -22,14 +17,13 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 
 /**
- * Meters for locks, leadership and jobs. The names of locks are not tags, since there can
- * be any number of them.
+ * Meters for locks and leadership. The names of locks are not tags, since there can be
+ * any number of them.
  */
 public final class CoordinationMeters implements MeterBinder, KvLockListener {
 
@@ -37,17 +31,13 @@ public final class CoordinationMeters implements MeterBinder, KvLockListener {
 
 	private final ObjectProvider<KvLocks> locks;
 
-	private final ObjectProvider<JobRegistry> jobs;
-
 	private final List<Bound> bound = new CopyOnWriteArrayList<>();
 
 	private volatile List<KvLocks> knownLocks = List.of();
 
-	public CoordinationMeters(ObjectProvider<KvLeadership> leadership, ObjectProvider<KvLocks> locks,
-			ObjectProvider<JobRegistry> jobs) {
+	public CoordinationMeters(ObjectProvider<KvLeadership> leadership, ObjectProvider<KvLocks> locks) {
 		this.leadership = leadership;
 		this.locks = locks;
-		this.jobs = jobs;
 	}
 
 	@Override
@@ -57,15 +47,7 @@ public final class CoordinationMeters implements MeterBinder, KvLockListener {
 				Counter.builder("kv.lock.lost")
 					.description("Locks that were lost before they were released")
 					.register(registry),
-				MultiGauge.builder("kv.leadership").description("Whether this instance leads").register(registry),
-				MultiGauge.builder("kv.job.last.success")
-					.description("When the last successful turn of a job ended, since the epoch")
-					.baseUnit("seconds")
-					.register(registry),
-				MultiGauge.builder("kv.job.last.unfinished")
-					.description("When a turn of a job was last found to be unfinished, since the epoch")
-					.baseUnit("seconds")
-					.register(registry)));
+				MultiGauge.builder("kv.leadership").description("Whether this instance leads").register(registry)));
 		TimeGauge.builder("kv.lock.held.age", this, TimeUnit.NANOSECONDS, CoordinationMeters::oldestHoldNanos)
 			.description("Time for which this instance has held its oldest lock")
 			.register(registry);
@@ -92,7 +74,7 @@ public final class CoordinationMeters implements MeterBinder, KvLockListener {
 		this.bound.forEach((meters) -> meters.losses().increment());
 	}
 
-	/** Updates the gauges, since roles and jobs can be added at any time. */
+	/** Updates the gauges, since roles can be added at any time. */
 	@EventListener({ ContextRefreshedEvent.class, KvLeadershipGrantedEvent.class })
 	void updateRoles() {
 		this.leadership.ifAvailable((known) -> {
@@ -103,30 +85,10 @@ public final class CoordinationMeters implements MeterBinder, KvLockListener {
 			}
 			this.bound.forEach((meters) -> meters.leads().register(rows));
 		});
-		this.jobs.ifAvailable((known) -> {
-			known.onNewJob(this::updateRoles);
-			for (Bound meters : this.bound) {
-				meters.successes().register(times(known, JobReport::lastSuccess));
-				meters.unfinished().register(times(known, JobReport::lastUnfinished));
-			}
-		});
-	}
-
-	/** The tag is not called "job", since Prometheus has a label with that name. */
-	private static List<MultiGauge.Row<?>> times(JobRegistry jobs, Function<JobReport, @Nullable Instant> time) {
-		List<MultiGauge.Row<?>> rows = new ArrayList<>();
-		for (Supplier<JobReport> job : jobs.jobs()) {
-			JobReport first = job.get();
-			rows.add(MultiGauge.Row.of(Tags.of("role", first.role(), "name", first.name()), () -> {
-				Instant value = time.apply(job.get());
-				return (value != null) ? value.toEpochMilli() / 1000.0 : 0;
-			}));
-		}
-		return rows;
 	}
 
 	/** The meters in one registry. */
-	private record Bound(Timer waits, Counter losses, MultiGauge leads, MultiGauge successes, MultiGauge unfinished) {
+	private record Bound(Timer waits, Counter losses, MultiGauge leads) {
 	}
 
 }

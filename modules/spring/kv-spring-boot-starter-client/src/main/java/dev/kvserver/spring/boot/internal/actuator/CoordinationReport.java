@@ -1,7 +1,6 @@
 package dev.kvserver.spring.boot.internal.actuator;
 
 import java.util.List;
-import java.util.function.Supplier;
 
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
@@ -9,6 +8,7 @@ import dev.kvserver.spring.boot.internal.discovery.ApplicationRegistration;
 import dev.kvserver.spring.boot.internal.discovery.ApplicationRegistration.Service;
 import dev.kvserver.spring.boot.internal.job.JobRegistry;
 import dev.kvserver.spring.boot.internal.job.JobReport;
+import dev.kvserver.spring.boot.internal.job.JobState;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
@@ -18,7 +18,7 @@ import org.springframework.beans.factory.BeanFactory;
  *
  * @param identity name of this instance that other instances see
  * @param roles roles for which this instance is a candidate
- * @param jobs scheduled jobs of those roles, with their last turn in any instance
+ * @param jobs jobs that this instance has scheduled, with their last turn in any instance
  * @param locks locks that this instance holds
  * @param services services that this instance provides
  */
@@ -35,7 +35,7 @@ public record CoordinationReport(String identity, List<Role> roles, List<JobRepo
 		JobRegistry jobs = beans.getBeanProvider(JobRegistry.class).getIfAvailable();
 		return new CoordinationReport(leadership.identity(),
 				leadership.roles().stream().sorted().map((role) -> Role.of(leadership, role)).toList(),
-				(jobs != null) ? jobs.jobs().stream().map(Supplier::get).toList() : List.of(),
+				(jobs != null) ? jobs.jobs().stream().map(JobState::report).toList() : List.of(),
 				locks.held().stream().map((hold) -> new Lock(hold.name(), hold.token())).toList(),
 				(registration != null) ? registration.services() : List.of());
 	}

@@ -4,36 +4,34 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
+import java.util.ConcurrentModificationException;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Text;
-import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.lease.KvOwnership;
-import dev.kvserver.spring.boot.internal.job.JobRecord.Leaders;
+import dev.kvserver.spring.boot.internal.job.JobSchedule.Interval;
+import dev.kvserver.spring.boot.internal.job.Omission.Reason;
 import dev.kvserver.spring.boot.internal.leader.Turn;
-import dev.kvserver.spring.boot.internal.leader.Turn.Outcome;
+import dev.kvserver.spring.boot.job.KvJobOutcome;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
+import static dev.kvserver.spring.boot.internal.job.JobRecord.later;
 import static java.util.Objects.requireNonNull;
 
 /**
  * Decides when a scheduled method has its turn, from its record in the store and the
  * times that Spring has announced in this instance. Every write of the record is fenced
- * by the leadership, and requires the revision that was read. Thread-safe.
+ * by the runner's claim, and requires that the record has not changed since it was read.
+ * Thread-safe.
  */
 final class Job {
-
-	/** The value with which an operator asks for a turn. */
-	private static final String REQUEST = "run";
-
-	/** Stands for the leader of a turn that belongs to this instance alone. */
-	static final long ANY_LEADER = -1;
 
 	/** A record that lies further ahead comes from a wrong clock, and is ignored. */
 	private static final Duration MAX_CLOCK_DIFFERENCE = Duration.ofHours(1);
@@ -41,27 +39,19 @@ final class Job {
 	/** A turn that begins this late keeps its time, so that a rate does not drift. */
 	private static final Duration MAX_PUNCTUAL_DELAY = Duration.ofSeconds(1);
 
-	/**
-	 * Frequent deployments must not keep a job with a long initial delay from running.
-	 */
-	private static final Duration MAX_WARM_UP = Duration.ofMinutes(10);
-
 	private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(1);
 
 	/** How long a record outlives its job, in addition to the job's period. */
-	private static final Duration RETENTION = Duration.ofDays(30);
+	static final Duration RETENTION = Duration.ofDays(30);
 
 	private static final Log logger = LogFactory.getLog(Job.class);
 
 	private final String name;
 
-	private final String identity;
-
-	private final boolean repeatable;
-
 	private final Host host;
 
-	private final List<Interval> intervals = new CopyOnWriteArrayList<>();
+	/** The schedules whose turns are recorded. */
+	private final List<JobSchedule> schedules = new CopyOnWriteArrayList<>();
 
 	/** The newest record that this instance has seen. A restore cannot take it back. */
 	private final AtomicReference<JobRecord> known = new AtomicReference<>(JobRecord.NONE);
@@ -69,54 +59,89 @@ final class Job {
 	/** The latest announced turn that this instance has not begun. */
 	private final AtomicReference<@Nullable Announced> announced = new AtomicReference<>();
 
-	/** When the first of the job's schedules begins in this instance. */
-	private Instant ready = Instant.MAX;
+	private final TurnLock lock = new TurnLock();
 
-	private volatile boolean running;
+	/** A frequent job has no key until somebody requests a turn. */
+	private volatile boolean hasKey;
+
+	private volatile boolean paused;
+
+	/** When this instance saw the last pause end. */
+	private volatile Instant resumed = JobRecord.NEVER;
+
+	/** The time up to which omitted turns have been reported. */
+	private Instant reported = JobRecord.NEVER;
 
 	/** A beginning that may have been written, although its write failed. */
 	private @Nullable JobRecord unconfirmed;
 
 	private Duration retryDelay = Duration.ZERO;
 
-	Job(String name, String identity, boolean repeatable, Host host) {
+	Job(String name, Host host) {
 		this.name = name;
-		this.identity = identity;
-		this.repeatable = repeatable;
 		this.host = host;
 	}
 
-	/** Adds a rate, or a delay that counts from the end of a turn. */
-	void addInterval(Duration period, boolean fromEnd, Duration initialDelay) {
-		Duration warmUp = (initialDelay.compareTo(MAX_WARM_UP) < 0) ? initialDelay : MAX_WARM_UP;
-		Instant start = warmUp.isPositive() ? now().plus(warmUp) : JobRecord.NEVER;
-		this.intervals.add(new Interval(period, fromEnd, initialDelay, start));
-		startAt(start);
+	void add(JobSchedule schedule) {
+		this.schedules.add(schedule);
 	}
 
-	/** Notes when a schedule begins in this instance. No turn is repeated before that. */
-	synchronized void startAt(Instant time) {
-		if (time.isBefore(this.ready)) {
-			this.ready = time;
-		}
+	void remove(JobSchedule schedule) {
+		this.schedules.remove(schedule);
 	}
 
 	/**
 	 * Notes that a time has come at which the job should run.
-	 * @param leader the token of the current leader, 0 if it is unknown, or
-	 * {@link #ANY_LEADER}
+	 * @param own whether the turn belongs to this instance alone, so that no other can
+	 * have run it
 	 */
-	void announce(Instant time, long leader) {
+	void announce(Instant time, boolean own) {
 		this.announced
-			.updateAndGet((old) -> (old == null || time.isAfter(old.time())) ? new Announced(time, leader) : old);
+			.updateAndGet((old) -> (old == null || time.isAfter(old.time())) ? new Announced(time, own) : old);
+	}
+
+	/** Notes when a pause ends, since no runner may have seen its turns. */
+	void notePause(boolean current) {
+		if (this.paused && !current) {
+			this.resumed = now();
+		}
+		this.paused = current;
 	}
 
 	JobRecord record() {
 		return requireNonNull(this.known.get());
 	}
 
+	boolean isRecorded() {
+		return !this.schedules.isEmpty();
+	}
+
+	/** Whether a turn runs in this instance. */
+	boolean isRunning() {
+		return this.lock.hasAnyTurn();
+	}
+
+	/** Whether a recorded turn was found to be due, and has not begun. */
+	boolean isWaiting() {
+		return this.lock.isReserved();
+	}
+
+	/** Returns for how long the earliest turn that has not begun has been due. */
+	Duration overdue() {
+		JobRecord record = record();
+		Instant after = later(later(record.latest(), record.keptSince()), this.resumed);
+		Instant now = now();
+		Instant earliest = this.schedules.stream()
+			.flatMap((schedule) -> Stream.ofNullable(schedule.first(record, later(after, schedule.start()))))
+			.reduce(now, (one, other) -> one.isBefore(other) ? one : other);
+		return Duration.between(earliest, now);
+	}
+
 	/** Notes a value of the job's key, and returns the newest known record. */
 	JobRecord remember(String value) {
+		if (!value.isEmpty()) {
+			this.hasKey = true;
+		}
 		return remember(JobRecord.parse(value));
 	}
 
@@ -129,12 +154,12 @@ final class Job {
 	}
 
 	/**
-	 * On the leader, brings the record up to date, and returns whether a turn is due. If
+	 * In the runner, brings the record up to date, and returns whether a turn is due. If
 	 * none is, asks to be woken for the next one. Blocks.
 	 */
 	synchronized boolean isDue() {
 		try {
-			return findDueTurn(false) != null;
+			return this.lock.reserve(findDueTurn(false) != null);
 		}
 		catch (RuntimeException ex) {
 			retry(ex);
@@ -149,18 +174,7 @@ final class Job {
 	synchronized @Nullable Turn begin(boolean again) {
 		try {
 			Due due = findDueTurn(again);
-			if (due == null) {
-				return null;
-			}
-			JobRecord begun = due.record().begin(due.time(), this.identity);
-			this.unconfirmed = begun;
-			long revision = write(due.leadership(), due.revision(), begun).join();
-			this.unconfirmed = null;
-			this.retryDelay = Duration.ZERO;
-			this.running = true;
-			this.announced.updateAndGet((old) -> (old != null && old.time().isAfter(due.time())) ? old : null);
-			remember(begun);
-			return (outcome) -> end(due.leadership(), revision, begun, outcome);
+			return this.lock.reserve(due != null) ? begin(requireNonNull(due)) : null;
 		}
 		catch (RuntimeException ex) {
 			retry(ex);
@@ -168,152 +182,239 @@ final class Job {
 		}
 	}
 
+	private @Nullable Turn begin(Due due) {
+		Turn turn = null;
+		this.lock.enterRecorded();
+		try {
+			// From now on, the job stays in this instance's list. It may just have left.
+			if (this.host.claim() == null) {
+				return null;
+			}
+			reportOmissions(due.record(), due.time());
+			JobRecord begun = due.record().begin(due.time(), this.host.identity());
+			this.unconfirmed = begun;
+			Stored written = write(due.claim(), due.stored(), begun).join();
+			this.unconfirmed = null;
+			this.retryDelay = Duration.ZERO;
+			this.announced.updateAndGet((old) -> (old != null && old.time().isAfter(due.time())) ? old : null);
+			remember(begun);
+			turn = (outcome) -> end(due.claim(), written, begun, outcome);
+			return turn;
+		}
+		finally {
+			if (turn == null) {
+				this.lock.leaveRecorded();
+			}
+		}
+	}
+
 	/** What is not written here is written, or reported, by the next check. */
-	private CompletableFuture<?> end(KvOwnership leadership, long revision, JobRecord begun, Outcome outcome) {
+	private CompletableFuture<?> end(KvOwnership claim, Stored stored, JobRecord begun, KvJobOutcome outcome) {
 		CompletableFuture<?> written = CompletableFuture.completedFuture(null);
-		if (outcome != Outcome.UNFINISHED) {
+		if (outcome != KvJobOutcome.UNFINISHED) {
 			JobRecord ended = begun.end(outcome, now());
 			remember(ended);
-			written = written.thenCompose((_) -> write(leadership, revision, ended));
+			written = written.thenCompose((_) -> write(claim, stored, ended));
 		}
 		return written.handle((_, _) -> {
-			this.running = false;
+			this.lock.leaveRecorded();
 			this.host.wakeAt(now());
 			return null;
 		});
 	}
 
+	/** Begins a turn of a frequent schedule, unless a recorded one runs or waits. */
+	@Nullable Turn beginUnrecorded() {
+		return !this.lock.enterUnrecorded() ? null : (outcome) -> {
+			if (this.lock.leaveUnrecorded()) {
+				this.host.wakeAt(now());
+			}
+			return Turn.UNRECORDED.end(outcome);
+		};
+	}
+
 	private @Nullable Due findDueTurn(boolean again) {
-		KvOwnership leadership = this.host.leadership();
-		if (leadership == null || this.running) {
+		KvOwnership claim = this.host.claim();
+		if (claim == null || this.lock.hasRecordedTurn() || !(isRecorded() || this.hasKey)) {
 			return null;
 		}
-		KvEntry entry = this.host.read();
-		String value = (entry != null) ? entry.text() : "";
-		long revision = (entry != null) ? entry.modRevision() : 0;
-		Announced waiting = this.announced.get();
-		JobRecord last = remember(value);
-		JobRecord record = last.keptBy(leaders(last, leadership.token(), waiting));
+		Stored stored = this.host.read();
+		notePause(stored.paused());
+		remember(stored.formerValue());
+		JobRecord last = remember(stored.value());
+		JobRecord record = last.keptBy(claim.token(), now());
 		if (last.equals(this.unconfirmed)) {
-			return new Due(leadership, revision, record, last.turn());
+			return new Due(claim, stored, record, last.turn());
 		}
-		if (last.outcome() == Outcome.RUNNING) {
-			record = record.unfinished(now());
+		if (last.outcome() == KvJobOutcome.RUNNING) {
+			record = record.end(KvJobOutcome.UNFINISHED, now());
 		}
-		boolean requested = value.strip().equalsIgnoreCase(REQUEST);
-		if (!requested && !record.format().equals(value)) {
-			revision = write(leadership, revision, record).join();
+		Scheduled scheduled = scheduledTurn(record);
+		if (scheduled != null && (stored.paused() || scheduled.due().isBefore(this.resumed))) {
+			this.host.report(new Omission(Reason.PAUSED, record.latest(), scheduled.time(), 0));
+			record = record.skip(scheduled.time());
+			scheduled = null;
+		}
+		if (!stored.isRequest() && !record.format().equals(stored.value())) {
+			stored = write(claim, stored, record).join();
 		}
 		remember(record);
-		if (last.outcome() == Outcome.RUNNING) {
+		if (last.outcome() == KvJobOutcome.RUNNING) {
 			logger.warn("The job %s did not finish its turn of %s in the instance %s. The turn is %s".formatted(
 					Text.quote(this.name), last.turn(), Text.quote(last.instance()),
-					this.repeatable ? "repeated" : "not repeated, since the job is not declared repeatable"));
+					this.host.isRepeatable() ? "repeated" : "not repeated, since the job is not declared repeatable"));
 		}
-		Instant time = dueTime(record, waiting, requested || again);
+		Instant time = (scheduled != null) ? scheduled.time() : extraTurn(record, stored, again);
 		if (time == null) {
 			this.retryDelay = Duration.ZERO;
 			return null;
 		}
-		return new Due(leadership, revision, record, time);
+		return new Due(claim, stored, record, time);
 	}
 
-	/** Continues the series of leaders, unless one of them has not kept the record. */
-	private Leaders leaders(JobRecord record, long token, @Nullable Announced waiting) {
-		Leaders before = record.leaders();
-		boolean gap = before.last() == 0
-				|| (waiting != null && waiting.leader() > before.last() && waiting.leader() < token);
-		return new Leaders(gap ? now() : before.since(), token);
-	}
-
-	/** Returns the time under which the due turn is recorded. */
-	private @Nullable Instant dueTime(JobRecord record, @Nullable Announced waiting, boolean requested) {
-		if (waiting != null && waiting.time().isAfter(record.turn())) {
-			if (waiting.leader() == ANY_LEADER || !waiting.time().isBefore(record.leaders().since())) {
-				return waiting.time();
+	/** Returns the turn that one of the schedules has made due. */
+	private @Nullable Scheduled scheduledTurn(JobRecord record) {
+		Announced waiting = this.announced.get();
+		if (waiting != null && waiting.time().isAfter(record.latest())) {
+			if (waiting.own() || !waiting.time().isBefore(record.keptSince())) {
+				return new Scheduled(waiting.time(), waiting.time());
 			}
 			this.announced.compareAndSet(waiting, null);
-			logger.warn("The job " + Text.quote(this.name) + " does not catch up on its turn of " + waiting.time()
-					+ ", since the leader at that time kept no record of the job and may have run it");
+			this.host.report(new Omission(Reason.NOT_KEPT, record.latest(), waiting.time(), 0));
 		}
 		Instant now = now();
-		boolean repeat = this.repeatable && record.outcome() == Outcome.UNFINISHED;
-		if (requested || (repeat && !now.isBefore(this.ready))) {
+		Instant due = nextOfIntervals(record);
+		return (due == null || due.isAfter(now)) ? null
+				: new Scheduled(due, due.plus(MAX_PUNCTUAL_DELAY).isBefore(now) ? now : due);
+	}
+
+	/** Returns the time of a requested or repeated turn, or waits for the next turn. */
+	private @Nullable Instant extraTurn(JobRecord record, Stored stored, boolean again) {
+		Instant now = now();
+		boolean repeat = this.host.isRepeatable() && record.outcome() == KvJobOutcome.UNFINISHED && !stored.paused();
+		Instant next = repeat ? ready() : nextOfIntervals(record);
+		if (again || stored.isRequest() || (repeat && !now.isBefore(next))) {
 			return now.isAfter(record.turn()) ? now : record.turn().plusMillis(1);
 		}
-		Optional<Instant> next = repeat ? Optional.of(this.ready)
-				: this.intervals.stream().map((interval) -> interval.after(record)).min(Comparator.naturalOrder());
-		if (next.isPresent() && !next.get().isAfter(now)) {
-			return next.get().plus(MAX_PUNCTUAL_DELAY).isBefore(now) ? now : next.get();
+		if (next != null) {
+			this.host.wakeAt(next);
 		}
-		next.ifPresent(this.host::wakeAt);
 		return null;
 	}
 
-	private CompletableFuture<Long> write(KvOwnership leadership, long revision, JobRecord record) {
-		Duration period = this.intervals.stream()
-			.map(Interval::period)
-			.max(Comparator.naturalOrder())
-			.orElse(Duration.ZERO);
-		return this.host.write(leadership, revision, record.format(), RETENTION.plus(period));
+	private Instant ready() {
+		return this.schedules.stream().map(JobSchedule::ready).min(Comparator.naturalOrder()).orElse(JobRecord.NEVER);
+	}
+
+	private @Nullable Instant nextOfIntervals(JobRecord record) {
+		return intervals().map((interval) -> interval.due(record)).min(Comparator.naturalOrder()).orElse(null);
+	}
+
+	private Stream<Interval> intervals() {
+		return this.schedules.stream().filter(Interval.class::isInstance).map(Interval.class::cast);
+	}
+
+	/**
+	 * Reports the turns between the recorded one and the one that begins. Whatever has
+	 * kept them from running, and in whichever instance, they show as this gap.
+	 */
+	private void reportOmissions(JobRecord record, Instant time) {
+		Instant after = later(later(record.latest(), record.keptSince()), this.reported);
+		for (JobSchedule schedule : this.schedules) {
+			Instant active = later(schedule.start(), this.resumed);
+			Instant first = schedule.first(record, after);
+			if (first != null && !first.isAfter(active) && schedule.countSuperseded(first, time) > 0) {
+				this.host.report(new Omission(Reason.NOT_SCHEDULED, first, active, 0));
+				first = schedule.first(record, active);
+			}
+			long count = (first != null) ? schedule.countSuperseded(first, time) : 0;
+			if (first != null && count > 0) {
+				this.host.report(new Omission(Reason.SUPERSEDED, first, time, count));
+			}
+		}
+		// If the write fails, the turn itself may still be superseded.
+		this.reported = time.minusMillis(1);
+	}
+
+	private CompletableFuture<Stored> write(KvOwnership claim, Stored expected, JobRecord record) {
+		Duration period = intervals().map(Interval::period).max(Comparator.naturalOrder()).orElse(Duration.ZERO);
+		return this.host.write(claim, expected, record, RETENTION.plus(period));
 	}
 
 	private void retry(RuntimeException failure) {
+		this.lock.reserve(false);
 		Duration longer = this.retryDelay.multipliedBy(2).plusSeconds(1);
 		this.retryDelay = (longer.compareTo(MAX_RETRY_DELAY) < 0) ? longer : MAX_RETRY_DELAY;
-		if (this.host.leadership() != null) {
-			logger.warn("The job " + Text.quote(this.name) + " waits, since its record cannot be updated", failure);
-			this.host.wakeAt(now().plus(this.retryDelay));
+		if (this.host.claim() == null) {
+			return;
 		}
+		// A request or a pause can arrive at any time, and leads to another check.
+		if (!(Futures.cause(failure) instanceof ConcurrentModificationException)) {
+			logger.warn("The job " + Text.quote(this.name) + " waits, since its record cannot be updated", failure);
+		}
+		this.host.wakeAt(now().plus(this.retryDelay));
 	}
 
 	private Instant now() {
 		return this.host.now().truncatedTo(ChronoUnit.MILLIS);
 	}
 
-	/** The clock, the leadership, the key and the scheduler of a job. */
+	/** The clock, the claim, the keys and the scheduler of a job. */
 	interface Host {
 
 		Instant now();
 
-		@Nullable KvOwnership leadership();
+		String identity();
 
-		/** Reads the job's key linearizably. */
-		@Nullable KvEntry read();
+		boolean isRepeatable();
 
 		/**
-		 * Writes the job's key, without blocking.
-		 * @return the new revision; fails unless the leadership is held, and the key
-		 * still has the given revision
+		 * Returns the right to run the job, or {@code null} if another instance has it.
 		 */
-		CompletableFuture<Long> write(KvOwnership leadership, long revision, String value, Duration timeToLive);
+		@Nullable KvOwnership claim();
+
+		/** Reads the job's keys linearizably. */
+		Stored read();
+
+		/**
+		 * Writes the record, without blocking.
+		 * @return the new state of the keys; fails with a
+		 * {@link ConcurrentModificationException} if the claim has ended, if the record
+		 * has changed, or if a turn would begin after an unexpected pause
+		 */
+		CompletableFuture<Stored> write(KvOwnership claim, Stored expected, JobRecord record, Duration timeToLive);
 
 		/** Runs the job at that time if it is due then. Replaces an earlier request. */
 		void wakeAt(Instant time);
 
+		void report(Omission omission);
+
 	}
 
-	/** The initial delay counts from the creation of the record. */
-	private record Interval(Duration period, boolean fromEnd, Duration initialDelay, Instant start) {
+	/**
+	 * The keys of a job. A key that does not exist has an empty value.
+	 *
+	 * @param revision the revision of the store at which they had this state
+	 * @param value the value of the record's key
+	 * @param formerValue the value of the key that release 0.3.0 uses for a scoped bean
+	 * @param paused whether the job is paused
+	 */
+	record Stored(long revision, String value, String formerValue, boolean paused) {
 
-		Instant after(JobRecord record) {
-			Instant due;
-			if (record.outcome() == Outcome.NONE) {
-				due = this.initialDelay.isPositive() ? record.leaders().since().plus(this.initialDelay) : this.start;
-			}
-			else {
-				boolean ended = this.fromEnd && record.ended().isAfter(record.turn());
-				due = (ended ? record.ended() : record.turn()).plus(this.period);
-			}
-			return due.isAfter(this.start) ? due : this.start;
+		boolean isRequest() {
+			return JobRecord.isRequest(this.value) || JobRecord.isRequest(this.formerValue);
 		}
 
 	}
 
-	private record Announced(Instant time, long leader) {
+	private record Announced(Instant time, boolean own) {
 	}
 
-	private record Due(KvOwnership leadership, long revision, JobRecord record, Instant time) {
+	/** A turn that fell due at one time, and is recorded under another if it is late. */
+	private record Scheduled(Instant due, Instant time) {
+	}
+
+	private record Due(KvOwnership claim, Stored stored, JobRecord record, Instant time) {
 	}
 
 }

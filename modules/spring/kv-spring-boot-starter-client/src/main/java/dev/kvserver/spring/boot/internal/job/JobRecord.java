@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 
-import dev.kvserver.spring.boot.internal.leader.Turn.Outcome;
+import dev.kvserver.spring.boot.job.KvJobOutcome;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,60 +14,85 @@ import org.jspecify.annotations.Nullable;
  *
  * @param turn the time of the last turn, which increases with each turn
  * @param outcome the state of that turn
+ * @param previous while that turn runs, the outcome of the one before. Its end is not
+ * written if a request has replaced the record
  * @param instance the identity of the instance that began it
  * @param ended when it ended
  * @param lastSuccess when the last successful turn ended
  * @param lastUnfinished when a turn was last found to be unfinished
- * @param leaders the leaders that have kept this record
+ * @param skipped the time of the last turn that fell into a pause
+ * @param keptSince when the record was created. An earlier turn may have run unrecorded
+ * @param leader the token of the last runner. Release 0.3.0 ignores a record without it
  */
-record JobRecord(Instant turn, Outcome outcome, String instance, Instant ended, Instant lastSuccess,
-		Instant lastUnfinished, Leaders leaders) {
+record JobRecord(Instant turn, KvJobOutcome outcome, KvJobOutcome previous, String instance, Instant ended,
+		Instant lastSuccess, Instant lastUnfinished, Instant skipped, Instant keptSince, long leader) {
 
 	static final Instant NEVER = Instant.EPOCH;
 
-	static final JobRecord NONE = new JobRecord(NEVER, Outcome.NONE, "", NEVER, NEVER, NEVER, new Leaders(NEVER, 0));
+	static final JobRecord NONE = new JobRecord(NEVER, KvJobOutcome.NONE, KvJobOutcome.NONE, "", NEVER, NEVER, NEVER,
+			NEVER, NEVER, 0);
+
+	/** The value that takes the place of a record to ask for a turn. */
+	static final String REQUEST = "run";
 
 	/** The last field, since an identity can be any text. */
 	private static final String INSTANCE = " instance=";
 
 	JobRecord begin(Instant time, String identity) {
-		return new JobRecord(time, Outcome.RUNNING, identity, NEVER, this.lastSuccess, this.lastUnfinished,
-				this.leaders);
+		KvJobOutcome before = (this.outcome == KvJobOutcome.RUNNING) ? this.previous : this.outcome;
+		return new JobRecord(time, KvJobOutcome.RUNNING, before, identity, NEVER, this.lastSuccess, this.lastUnfinished,
+				this.skipped, this.keptSince, this.leader);
 	}
 
-	JobRecord end(Outcome result, Instant now) {
-		return new JobRecord(this.turn, result, this.instance, now,
-				(result == Outcome.SUCCEEDED) ? now : this.lastSuccess, this.lastUnfinished, this.leaders);
+	JobRecord end(KvJobOutcome result, Instant now) {
+		boolean unfinished = result == KvJobOutcome.UNFINISHED;
+		return new JobRecord(this.turn, result, KvJobOutcome.NONE, this.instance, unfinished ? NEVER : now,
+				(result == KvJobOutcome.SUCCEEDED) ? now : this.lastSuccess, unfinished ? now : this.lastUnfinished,
+				this.skipped, this.keptSince, this.leader);
 	}
 
-	JobRecord unfinished(Instant now) {
-		return new JobRecord(this.turn, Outcome.UNFINISHED, this.instance, NEVER, this.lastSuccess, now, this.leaders);
+	JobRecord skip(Instant time) {
+		return new JobRecord(this.turn, this.outcome, this.previous, this.instance, this.ended, this.lastSuccess,
+				this.lastUnfinished, time, this.keptSince, this.leader);
 	}
 
-	JobRecord keptBy(Leaders keepers) {
-		return new JobRecord(this.turn, this.outcome, this.instance, this.ended, this.lastSuccess, this.lastUnfinished,
-				keepers);
+	JobRecord keptBy(long token, Instant now) {
+		return new JobRecord(this.turn, this.outcome, this.previous, this.instance, this.ended, this.lastSuccess,
+				this.lastUnfinished, this.skipped, this.keptSince.equals(NEVER) ? now : this.keptSince, token);
+	}
+
+	/** Returns the time of the last turn that has begun or was skipped. */
+	Instant latest() {
+		return later(this.turn, this.skipped);
 	}
 
 	/** Whether the other record knows a later turn, or the end of this one. */
 	boolean isOlderThan(JobRecord other) {
-		return this.turn.isBefore(other.turn) || (this.turn.equals(other.turn) && this.outcome == Outcome.RUNNING
-				&& other.outcome != Outcome.RUNNING);
+		if (!this.turn.equals(other.turn)) {
+			return this.turn.isBefore(other.turn);
+		}
+		return this.skipped.isBefore(other.skipped)
+				|| (this.outcome == KvJobOutcome.RUNNING && other.outcome != KvJobOutcome.RUNNING);
 	}
 
 	boolean reachesBeyond(Instant limit) {
-		return this.turn.isAfter(limit) || this.leaders.since().isAfter(limit);
+		return latest().isAfter(limit) || this.keptSince.isAfter(limit);
 	}
 
 	String format() {
-		return "outcome=" + this.outcome.text() + field("turn", this.turn) + field("ended", this.ended)
+		return "outcome=" + text(this.outcome) + field("turn", this.turn) + field("ended", this.ended)
+				+ ((this.previous != KvJobOutcome.NONE) ? " previous=" + text(this.previous) : "")
 				+ field("last-success", this.lastSuccess) + field("last-unfinished", this.lastUnfinished)
-				+ field("kept-since", this.leaders.since()) + " leader=" + this.leaders.last() + INSTANCE
-				+ this.instance;
+				+ field("skipped", this.skipped) + field("kept-since", this.keptSince) + " leader=" + this.leader
+				+ INSTANCE + this.instance;
 	}
 
 	private static String field(String name, Instant time) {
 		return time.equals(NEVER) ? "" : " " + name + "=" + time;
+	}
+
+	static String text(KvJobOutcome outcome) {
+		return outcome.name().toLowerCase(Locale.ROOT);
 	}
 
 	/** Ignores unknown fields, and returns {@code null} if the text is not a record. */
@@ -82,15 +107,19 @@ record JobRecord(Instant turn, Outcome outcome, String instance, Instant ended, 
 			fields.put(field.substring(0, Math.max(0, equals)), field.substring(equals + 1));
 		}
 		try {
-			return new JobRecord(time(fields, "turn"),
-					Outcome.valueOf(fields.getOrDefault("outcome", "").toUpperCase(Locale.ROOT)),
-					text.substring(end + INSTANCE.length()), time(fields, "ended"), time(fields, "last-success"),
-					time(fields, "last-unfinished"),
-					new Leaders(time(fields, "kept-since"), Long.parseLong(fields.getOrDefault("leader", ""))));
+			return new JobRecord(time(fields, "turn"), outcome(fields.getOrDefault("outcome", "")),
+					outcome(fields.getOrDefault("previous", "none")), text.substring(end + INSTANCE.length()),
+					time(fields, "ended"), time(fields, "last-success"), time(fields, "last-unfinished"),
+					time(fields, "skipped"), time(fields, "kept-since"),
+					Long.parseLong(fields.getOrDefault("leader", "")));
 		}
 		catch (IllegalArgumentException | DateTimeParseException _) {
 			return null;
 		}
+	}
+
+	private static KvJobOutcome outcome(String text) {
+		return KvJobOutcome.valueOf(text.toUpperCase(Locale.ROOT));
 	}
 
 	private static Instant time(Map<String, String> fields, String name) {
@@ -98,14 +127,16 @@ record JobRecord(Instant turn, Outcome outcome, String instance, Instant ended, 
 		return (text != null) ? Instant.parse(text) : NEVER;
 	}
 
-	/**
-	 * An unbroken series of leaders. An earlier leader may have run a turn without
-	 * recording it, as a leader of release 0.2.0 does.
-	 *
-	 * @param since when the series began
-	 * @param last the token of its last leader, 0 if there is none
-	 */
-	record Leaders(Instant since, long last) {
+	static boolean isRequest(String value) {
+		return value.strip().equalsIgnoreCase(REQUEST);
+	}
+
+	static Instant later(Instant one, Instant other) {
+		return one.isAfter(other) ? one : other;
+	}
+
+	static @Nullable Instant orNull(Instant time) {
+		return time.equals(NEVER) ? null : time;
 	}
 
 }

@@ -1,6 +1,5 @@
 package dev.kvserver.spring.boot.internal.job;
 
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -8,144 +7,203 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.LongAdder;
 
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.lease.KvOwnership;
-import dev.kvserver.spring.boot.internal.leader.LeaderRole;
-import dev.kvserver.spring.boot.internal.leader.LeadershipLifecycle;
 import dev.kvserver.spring.boot.internal.leader.ScheduledCall;
+import dev.kvserver.spring.boot.internal.leader.Turn;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.scheduling.SchedulingAwareRunnable;
-import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.Trigger;
 
 /**
  * Runs the turns of a {@link Job}. A turn runs Spring's own task on Spring's scheduler,
- * so it has the observation and the error handling of any scheduled method. Thread-safe.
+ * so it has the observation and the error handling of any scheduled method. The runner
+ * outlives a bean that is refreshed. Thread-safe.
  */
-final class JobRunner implements Job.Host, LeaderRole.Follower, SchedulingAwareRunnable {
+final class JobRunner implements Job.Host, JobState {
 
 	private static final Log logger = LogFactory.getLog(JobRunner.class);
 
-	private final JobMethod method;
+	private final RoleJobs role;
 
-	private final LeaderRole role;
-
-	private final TaskScheduler scheduler;
+	private final String name;
 
 	private final Job job;
 
-	private final JobKey key;
-
-	/** The tasks that may call the method. Some can belong to other beans. */
 	private final List<JobTask> tasks = new CopyOnWriteArrayList<>();
 
-	private volatile Clock clock = Clock.systemUTC();
+	private final LongAdder superseded = new LongAdder();
+
+	private final Throttle frequentWarnings = new Throttle(Duration.ofMinutes(10));
+
+	private volatile boolean scoped;
 
 	/** Guarded by this. */
 	private @Nullable Future<?> wakeUp;
 
-	JobRunner(JobMethod method, LeaderRole role, KvClient client, LeadershipLifecycle.Settings settings,
-			TaskScheduler scheduler) {
-		this.method = method;
+	JobRunner(RoleJobs role, String name) {
 		this.role = role;
-		this.scheduler = scheduler;
-		this.job = new Job(method.name(), settings.identity(), method.repeatable(), this);
-		this.key = new JobKey(client, settings.prefix(), role.name(), method.name(), this::changed);
+		this.name = name;
+		this.job = new Job(name, this);
 	}
 
 	Job job() {
 		return this.job;
 	}
 
-	JobReport report() {
-		return JobReport.of(this.role.name(), this.method.name(), this.job.record());
-	}
-
-	/** Spring picks a scheduler for each task, and only a trigger learns its clock. */
-	@SuppressWarnings("FutureReturnValueIgnored") // nothing is scheduled
-	void useClockOf(Runnable task) {
-		this.scheduler.schedule(task, (context) -> {
-			this.clock = context.getClock();
-			return null;
-		});
-	}
-
-	/** Adds a task, and starts to follow the record with the first one. */
 	void add(JobTask task) {
+		this.scoped = task.method().scoped();
 		this.tasks.add(task);
-		if (this.tasks.size() == 1) {
-			this.key.watch();
+	}
+
+	/** Removes a task, and returns whether it was there. */
+	boolean remove(JobTask task) {
+		boolean removed = this.tasks.remove(task);
+		if (this.tasks.isEmpty()) {
+			cancelWakeUp();
 		}
-	}
-
-	/** Notes that the time of a cron expression has come. */
-	void announce(Instant time) {
-		this.job.announce(time, this.role.leaderToken());
-	}
-
-	private void changed(String value) {
-		this.job.remember(value);
-		check();
+		this.role.update();
+		return removed;
 	}
 
 	/**
-	 * On the leader, updates the record and schedules the next turn. Blocks, but does not
-	 * wait for the scheduler, whose only thread may be busy with another job.
+	 * Whether this instance has the job, or will have it when the context has started.
 	 */
-	@Override
-	public void check() {
+	boolean isDeclared() {
+		return !this.tasks.isEmpty();
+	}
+
+	/** Returns the started task of the newest bean, if there is one. */
+	private @Nullable JobTask task() {
+		return this.tasks.stream().filter(JobTask::isStarted).reduce((_, newer) -> newer).orElse(null);
+	}
+
+	/**
+	 * In the job's runner, updates the record and schedules the next turn. Blocks, but
+	 * does not wait for the scheduler, whose only thread may be busy with another job.
+	 */
+	void check() {
 		if (this.job.isDue()) {
 			wakeAt(now());
 		}
 	}
 
-	@Override
-	public void run() {
-		if (!this.job.isDue()) {
+	/** Returns a task that runs the turn that is due, if there is one. */
+	Runnable newAttempt() {
+		return new Attempt();
+	}
+
+	/** Runs a turn that has no record, unless a recorded turn waits for its place. */
+	void runFrequent(JobTask task) {
+		if (claim() == null) {
 			return;
 		}
-		for (JobTask task : this.tasks) {
-			if (!task.isCancelled() && ScheduledCall.run(task.runnable(), this.method.bean(), this.job::begin)) {
-				return;
-			}
+		if (this.job.isWaiting()) {
+			newAttempt().run();
+		}
+		else if (!this.role.isPaused(this.name)) {
+			ScheduledCall.run(task.runnable(), new Turn.Gate(this::claim, () -> followed(this.job.beginUnrecorded())));
 		}
 	}
 
+	/** Lets another instance take a job whose bean was destroyed during the turn. */
+	private @Nullable Turn followed(@Nullable Turn turn) {
+		return (turn == null) ? null : (outcome) -> turn.end(outcome).thenRun(() -> {
+			if (!isDeclared()) {
+				this.role.update();
+			}
+		});
+	}
+
+	/** Returns the trigger of a frequent schedule, which reports the times it skips. */
+	Trigger countingMisses(JobSchedule.Cron cron) {
+		return (context) -> {
+			Instant last = context.lastScheduledExecution();
+			Instant next = cron.trigger().nextExecution(context);
+			Instant first = (last != null) ? cron.next(last) : null;
+			if (first != null && next != null && first.isBefore(next) && claim() != null
+					&& !this.role.isPaused(this.name)) {
+				long count = cron.countSuperseded(first, next);
+				this.superseded.add(count);
+				if (this.frequentWarnings.tryAcquire()) {
+					new Omission(Omission.Reason.SUPERSEDED, first, next, count).log(this.name);
+				}
+			}
+			return next;
+		};
+	}
+
 	@Override
-	public @Nullable String getQualifier() {
-		return this.tasks.getFirst().getQualifier();
+	public JobReport report() {
+		return JobReport.of(this.role.name(), this.name, this.role.isPaused(this.name), this.job.record());
+	}
+
+	@Override
+	public boolean isRecorded() {
+		return this.job.isRecorded();
+	}
+
+	@Override
+	public Duration overdue() {
+		return this.role.isPaused(this.name) ? Duration.ZERO : this.job.overdue();
+	}
+
+	@Override
+	public long supersededTurns() {
+		return this.superseded.sum();
 	}
 
 	@Override
 	public Instant now() {
-		return this.clock.instant();
+		JobTask task = task();
+		return (task != null) ? task.clock().instant() : Instant.now();
 	}
 
 	@Override
-	public @Nullable KvOwnership leadership() {
-		return (isOpen() && !this.tasks.isEmpty()) ? this.role.leadership() : null;
+	public String identity() {
+		return this.role.identity();
 	}
 
 	@Override
-	public @Nullable KvEntry read() {
-		return this.key.read();
+	public boolean isRepeatable() {
+		JobTask task = task();
+		return task != null && task.method().repeatable();
 	}
 
 	@Override
-	public CompletableFuture<Long> write(KvOwnership leadership, long revision, String value, Duration timeToLive) {
-		return this.key.write(leadership, revision, value, timeToLive);
+	public @Nullable KvOwnership claim() {
+		return (task() != null) ? this.role.claim(this.name) : null;
+	}
+
+	@Override
+	public Job.Stored read() {
+		return this.role.folder().read(this.name, this.scoped);
+	}
+
+	@Override
+	public CompletableFuture<Job.Stored> write(KvOwnership claim, Job.Stored expected, JobRecord record,
+			Duration timeToLive) {
+		return this.role.folder().write(this.name, claim, expected, record, timeToLive);
+	}
+
+	@Override
+	public void report(Omission omission) {
+		this.superseded.add(omission.superseded());
+		omission.log(this.name);
 	}
 
 	@Override
 	public synchronized void wakeAt(Instant time) {
 		cancelWakeUp();
+		JobTask task = task();
 		try {
-			if (leadership() != null) {
-				this.wakeUp = this.scheduler.schedule(this, time);
+			if (task != null && claim() != null) {
+				this.wakeUp = task.scheduler().schedule(new Attempt(), time);
 			}
 		}
 		catch (RejectedExecutionException ex) {
@@ -154,26 +212,50 @@ final class JobRunner implements Job.Host, LeaderRole.Follower, SchedulingAwareR
 	}
 
 	/** A scheduler can be set to wait for its delayed tasks when it shuts down. */
-	@Override
-	public synchronized void cancelWakeUp() {
+	synchronized void cancelWakeUp() {
 		if (this.wakeUp != null) {
 			this.wakeUp.cancel(false);
 		}
 	}
 
-	boolean isOpen() {
-		return this.role.jobs().contains(this);
-	}
+	/**
+	 * Runs the turn that is due. If the method is then called again, by
+	 * {@code @Retryable} or by a {@code TaskDecorator} that serves several tenants, each
+	 * call is a turn of its own.
+	 */
+	private final class Attempt implements SchedulingAwareRunnable {
 
-	void close() {
-		this.role.jobs().remove(this);
-		this.key.close();
-		cancelWakeUp();
-	}
+		private volatile boolean tried;
 
-	@Override
-	public String toString() {
-		return this.method.name();
+		private volatile boolean begun;
+
+		@Override
+		public void run() {
+			boolean due = this.tried ? this.begun : JobRunner.this.job.isDue();
+			this.tried = true;
+			JobTask task = task();
+			if (due && task != null) {
+				ScheduledCall.run(task.runnable(), new Turn.Gate(JobRunner.this::claim, this::begin));
+			}
+		}
+
+		private @Nullable Turn begin() {
+			Turn turn = JobRunner.this.job.begin(this.begun);
+			this.begun = turn != null;
+			return followed(turn);
+		}
+
+		@Override
+		public @Nullable String getQualifier() {
+			JobTask task = task();
+			return (task != null) ? task.getQualifier() : null;
+		}
+
+		@Override
+		public String toString() {
+			return JobRunner.this.name;
+		}
+
 	}
 
 }

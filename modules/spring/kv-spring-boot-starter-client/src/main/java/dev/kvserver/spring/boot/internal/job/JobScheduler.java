@@ -3,22 +3,18 @@ package dev.kvserver.spring.boot.internal.job;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ScheduledFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.Trigger;
-import org.springframework.scheduling.TriggerContext;
-import org.springframework.scheduling.support.CronTrigger;
-import org.springframework.scheduling.support.SimpleTriggerContext;
+import org.springframework.scheduling.config.ScheduledTask;
+
+import static java.util.Objects.requireNonNull;
 
 /**
  * Stands between {@code @Scheduled} and the application's scheduler. It learns the
@@ -27,16 +23,22 @@ import org.springframework.scheduling.support.SimpleTriggerContext;
  */
 final class JobScheduler implements TaskScheduler {
 
-	/** The number of turns from which the period of a cron expression is averaged. */
-	private static final int SAMPLED_TURNS = 60;
+	/** A task is not recognized by its identity, since an agent may have wrapped it. */
+	private static final ScopedValue<JobTask> CURRENT = ScopedValue.newInstance();
 
 	private final TaskScheduler scheduler;
 
-	private final ScheduledJobs jobs;
-
-	JobScheduler(TaskScheduler scheduler, ScheduledJobs jobs) {
+	JobScheduler(TaskScheduler scheduler) {
 		this.scheduler = scheduler;
-		this.jobs = jobs;
+	}
+
+	/** Runs an action, whose first call of a scheduler is for the given task. */
+	static @Nullable ScheduledTask scheduling(JobTask job, Supplier<@Nullable ScheduledTask> action) {
+		return ScopedValue.where(CURRENT, job).<@Nullable ScheduledTask, RuntimeException>call(action::get);
+	}
+
+	TaskScheduler target() {
+		return this.scheduler;
 	}
 
 	@Override
@@ -46,29 +48,28 @@ final class JobScheduler implements TaskScheduler {
 
 	@Override
 	public @Nullable ScheduledFuture<?> schedule(Runnable task, Trigger trigger) {
-		List<JobRunner> runners = (trigger instanceof CronTrigger)
-				? this.jobs.runners(task, () -> period(trigger), this.scheduler) : List.of();
-		if (runners.isEmpty()) {
+		JobTask job = bind(task);
+		if (job == null) {
 			return this.scheduler.schedule(task, trigger);
 		}
-		CronTimes times = new CronTimes(trigger);
-		runners.forEach((runner) -> runner.job().startAt(JobRecord.NEVER));
-		return new JobTask(task, runners, () -> {
-			Instant time = times.take();
-			runners.forEach((runner) -> runner.announce(time));
-		}).<@Nullable ScheduledFuture<?>>schedule((replacement) -> this.scheduler.schedule(replacement, times));
+		JobSchedule.Cron cron = new JobSchedule.Cron(trigger, job.clock().getZone(), job.clock().instant());
+		if (job.isFrequent(cron.period())) {
+			return job.startFrequent((each) -> this.scheduler.schedule(each, job.runner().countingMisses(cron)));
+		}
+		CronTicks ticks = new CronTicks(cron, job.runner());
+		return job.start(cron, ticks, (each) -> this.scheduler.schedule(each, ticks));
 	}
 
 	@Override
 	public ScheduledFuture<?> schedule(Runnable task, Instant startTime) {
-		List<JobRunner> runners = this.jobs.runners(task, () -> null, this.scheduler);
-		if (runners.isEmpty()) {
+		JobTask job = bind(task);
+		if (job == null) {
 			return this.scheduler.schedule(task, startTime);
 		}
-		runners.forEach((runner) -> runner.job().startAt(startTime));
-		return new JobTask(task, runners,
-				() -> runners.forEach((runner) -> runner.job().announce(startTime, Job.ANY_LEADER)))
-			.schedule((replacement) -> this.scheduler.schedule(replacement, startTime));
+		return requireNonNull(job.start(new JobSchedule.Once(startTime), () -> {
+			job.runner().job().announce(startTime, true);
+			job.runner().check();
+		}, (each) -> this.scheduler.schedule(each, startTime)));
 	}
 
 	@Override
@@ -98,67 +99,20 @@ final class JobScheduler implements TaskScheduler {
 	}
 
 	private ScheduledFuture<?> every(Runnable task, Duration period, boolean fromEnd, Duration initialDelay,
-			Function<Runnable, ScheduledFuture<?>> schedule) {
-		List<JobRunner> runners = this.jobs.runners(task, () -> period, this.scheduler);
-		if (runners.isEmpty()) {
-			return schedule.apply(task);
+			Function<Runnable, @Nullable ScheduledFuture<?>> schedule) {
+		JobTask job = bind(task);
+		if (job == null) {
+			return requireNonNull(schedule.apply(task));
 		}
-		runners.forEach((runner) -> runner.job().addInterval(period, fromEnd, initialDelay));
-		return new JobTask(task, runners, () -> {
-		}).schedule(schedule);
+		JobSchedule interval = new JobSchedule.Interval(period, fromEnd, initialDelay,
+				job.clock().instant().truncatedTo(ChronoUnit.MILLIS));
+		return requireNonNull(job.isFrequent(period) ? job.startFrequent(schedule)
+				: job.start(interval, job.runner()::check, schedule));
 	}
 
-	/** Begins at a fixed time, so that all instances get the same result. */
-	private static @Nullable Duration period(Trigger cron) {
-		Instant first = next(cron, Instant.EPOCH, ZoneOffset.UTC);
-		Instant last = first;
-		for (int turn = 0; turn < SAMPLED_TURNS && last != null; turn++) {
-			last = next(cron, last, ZoneOffset.UTC);
-		}
-		return (first != null && last != null) ? Duration.between(first, last).dividedBy(SAMPLED_TURNS) : null;
-	}
-
-	private static @Nullable Instant next(Trigger cron, Instant after, ZoneId zone) {
-		return cron.nextExecution(new SimpleTriggerContext(Clock.fixed(after, zone)));
-	}
-
-	/**
-	 * Notes the times that a trigger gives the scheduler, each of which runs the task.
-	 */
-	private static final class CronTimes implements Trigger {
-
-		private final Trigger cron;
-
-		private final Queue<Instant> times = new ConcurrentLinkedQueue<>();
-
-		private volatile Clock clock = Clock.systemUTC();
-
-		CronTimes(Trigger cron) {
-			this.cron = cron;
-		}
-
-		@Override
-		public @Nullable Instant nextExecution(TriggerContext context) {
-			this.clock = context.getClock();
-			Instant time = this.cron.nextExecution(context);
-			if (time != null) {
-				this.times.add(time);
-			}
-			return time;
-		}
-
-		/** Returns the time of the current run or, if it is late, the latest one due. */
-		Instant take() {
-			Instant time = this.times.remove();
-			while (true) {
-				Instant later = next(this.cron, time, this.clock.getZone());
-				if (later == null || later.isAfter(this.clock.instant())) {
-					return time;
-				}
-				time = later;
-			}
-		}
-
+	/** Returns the replacement of a task, or {@code null} if it belongs to no job. */
+	private @Nullable JobTask bind(Runnable task) {
+		return (CURRENT.isBound() && CURRENT.get().bind(task, this.scheduler)) ? CURRENT.get() : null;
 	}
 
 }

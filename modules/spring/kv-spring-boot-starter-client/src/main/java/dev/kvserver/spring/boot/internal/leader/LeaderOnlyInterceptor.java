@@ -11,8 +11,8 @@ import java.util.function.Function;
 
 import dev.kvserver.api.internal.Causes;
 import dev.kvserver.api.internal.Text;
-import dev.kvserver.spring.boot.internal.leader.Turn.Outcome;
 import dev.kvserver.spring.boot.internal.support.MethodAdvisingPostProcessor;
+import dev.kvserver.spring.boot.job.KvJobOutcome;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.apache.commons.logging.Log;
@@ -26,7 +26,7 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ClassUtils;
 
-/** Only proceeds with calls while this instance is the leader. */
+/** Only proceeds with calls while this instance is the leader, or the job's runner. */
 final class LeaderOnlyInterceptor implements MethodInterceptor {
 
 	private static final boolean REACTIVE = ClassUtils.isPresent("org.reactivestreams.Publisher",
@@ -48,17 +48,17 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 		Class<?> type = method.getReturnType();
 		if (REACTIVE && LeaderPublisher.isSupported(type)) {
 			// Defer the call, since the method may begin its work before it returns.
-			return LeaderPublisher.defer(role, () -> ScheduledCall.gate(call).begin(), type,
+			return LeaderPublisher.defer(role, () -> role.gateOr(ScheduledCall.gate(call)), type,
 					() -> call.invocableClone().proceed());
 		}
-		Turn.Gate gate = ScheduledCall.keepGate(call);
+		Turn.Gate gate = role.gateOr(ScheduledCall.keepGate(call));
 		if (!REACTIVE || !KotlinDetector.isSuspendingFunction(method)) {
 			return run(invocation, method, role, gate);
 		}
 		// Spring turns the function into a publisher, which has not started yet.
-		Object value = run(invocation, method, role, Turn.Gate.OPEN);
+		Object value = run(invocation, method, role, gate.unrecorded());
 		return (value != null && LeaderPublisher.isSupported(value.getClass()))
-				? LeaderPublisher.defer(role, gate, value.getClass(), () -> value) : value;
+				? LeaderPublisher.defer(role, () -> gate, value.getClass(), () -> value) : value;
 	}
 
 	private static @Nullable Object run(MethodInvocation invocation, Method method, LeaderRole role, Turn.Gate gate)
@@ -66,18 +66,19 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 		@Nullable Object[] result = { emptyResult(method.getReturnType()) };
 		// A nested call propagates an interruption, so that the outer call also ends.
 		boolean nested = role.work().isRunningHere();
-		role.run(() -> {
-			Turn turn = gate.begin();
+		role.work().run(gate.ownership(), (ownership) -> {
+			Turn turn = gate.beginning().get();
 			if (turn == null) {
 				return;
 			}
-			Outcome outcome = Outcome.FAILED;
+			KvJobOutcome outcome = KvJobOutcome.FAILED;
 			try {
-				result[0] = nested ? invocation.proceed() : proceed(invocation, method, role);
-				outcome = Outcome.SUCCEEDED;
+				result[0] = role.<@Nullable Object>callAs(ownership,
+						() -> nested ? invocation.proceed() : proceed(invocation, method, role));
+				outcome = KvJobOutcome.SUCCEEDED;
 			}
 			finally {
-				turn.end(role.work().wasInterruptedHere() ? Outcome.UNFINISHED : outcome).join();
+				turn.end(role.work().wasInterruptedHere() ? KvJobOutcome.UNFINISHED : outcome).join();
 			}
 		});
 		return result[0];

@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.internal.leader;
 
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -15,7 +16,8 @@ import reactor.core.publisher.Flux;
 
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Text;
-import dev.kvserver.spring.boot.internal.leader.Turn.Outcome;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.spring.boot.job.KvJobOutcome;
 
 import static java.util.Objects.requireNonNull;
 
@@ -33,13 +35,13 @@ final class LeaderPublisher implements Publisher<Object> {
 
 	private final LeaderRole role;
 
-	private final Turn.Gate gate;
+	private final Supplier<Turn.Gate> gate;
 
 	private final ReactiveAdapter adapter;
 
 	private final Source source;
 
-	private LeaderPublisher(LeaderRole role, Turn.Gate gate, ReactiveAdapter adapter, Source source) {
+	private LeaderPublisher(LeaderRole role, Supplier<Turn.Gate> gate, ReactiveAdapter adapter, Source source) {
 		this.role = role;
 		this.gate = gate;
 		this.adapter = adapter;
@@ -52,7 +54,7 @@ final class LeaderPublisher implements Publisher<Object> {
 	}
 
 	/** Returns an instance of a {@link #isSupported supported} type for a source. */
-	static Object defer(LeaderRole role, Turn.Gate gate, Class<?> type, Source source) {
+	static Object defer(LeaderRole role, Supplier<Turn.Gate> gate, Class<?> type, Source source) {
 		ReactiveAdapter adapter = requireNonNull(ReactiveAdapterRegistry.getSharedInstance().getAdapter(type));
 		return adapter.fromPublisher(new LeaderPublisher(role, gate, adapter, source));
 	}
@@ -60,8 +62,10 @@ final class LeaderPublisher implements Publisher<Object> {
 	@Override
 	public void subscribe(Subscriber<? super Object> subscriber) {
 		Guard<Object> guard = new Guard<>(this.role, subscriber);
-		Turn turn = this.role.work().add(this.role::leadership, guard) ? this.gate.begin() : null;
-		if (turn == null) {
+		Turn.Gate current = this.gate.get();
+		KvOwnership ownership = this.role.work().add(current.ownership(), guard);
+		Turn turn = (ownership != null) ? current.beginning().get() : null;
+		if (ownership == null || turn == null) {
 			subscriber.onSubscribe(guard);
 			guard.onComplete();
 			return;
@@ -69,7 +73,7 @@ final class LeaderPublisher implements Publisher<Object> {
 		guard.turn.set(turn);
 		Publisher<Object> publisher;
 		try {
-			publisher = this.adapter.toPublisher(this.source.get());
+			publisher = this.adapter.toPublisher(this.role.<@Nullable Object>callAs(ownership, this.source::get));
 			// The leadership may have ended while the method ran.
 			if (guard.revoked) {
 				throw guard.revocation();
@@ -160,16 +164,16 @@ final class LeaderPublisher implements Publisher<Object> {
 
 		@Override
 		public void onError(Throwable failure) {
-			end(Outcome.FAILED, () -> this.subscriber.onError(failure));
+			end(KvJobOutcome.FAILED, () -> this.subscriber.onError(failure));
 		}
 
 		@Override
 		public void onComplete() {
-			end(Outcome.SUCCEEDED, this.subscriber::onComplete);
+			end(KvJobOutcome.SUCCEEDED, this.subscriber::onComplete);
 		}
 
-		private synchronized void end(Outcome outcome, Runnable signal) {
-			endTurn(this.revoked ? Outcome.UNFINISHED : outcome);
+		private synchronized void end(KvJobOutcome outcome, Runnable signal) {
+			endTurn(this.revoked ? KvJobOutcome.UNFINISHED : outcome);
 			if (!this.ended) {
 				this.ended = true;
 				signal.run();
@@ -190,10 +194,10 @@ final class LeaderPublisher implements Publisher<Object> {
 			if (subscription != null) {
 				subscription.cancel();
 			}
-			endTurn(Outcome.UNFINISHED);
+			endTurn(KvJobOutcome.UNFINISHED);
 		}
 
-		private void endTurn(Outcome outcome) {
+		private void endTurn(KvJobOutcome outcome) {
 			Turn begun = this.turn.getAndSet(null);
 			if (begun != null) {
 				Futures.onDone(begun.end(outcome), (_, _) -> this.role.work().remove(this));

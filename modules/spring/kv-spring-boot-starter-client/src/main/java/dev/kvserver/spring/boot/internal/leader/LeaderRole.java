@@ -1,13 +1,15 @@
 package dev.kvserver.spring.boot.internal.leader;
 
 import java.time.Duration;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvElection;
 import dev.kvserver.client.concurrency.KvElectionListener;
+import dev.kvserver.client.internal.lease.CandidacyListener;
+import dev.kvserver.client.internal.lease.OwnedKey;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.spring.boot.leader.KvLeadershipGrantedEvent;
 import dev.kvserver.spring.boot.leader.KvLeadershipRevokedEvent;
@@ -16,8 +18,13 @@ import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 
-/** The candidacy of this instance for a role, and the work that depends on it. */
-public final class LeaderRole implements KvElectionListener {
+import static java.util.Objects.requireNonNull;
+
+/**
+ * The candidacy of this instance for a role, and the work that depends on it. That is the
+ * work of the leader, and the turns of jobs that no older candidate has.
+ */
+public final class LeaderRole implements KvElectionListener, CandidacyListener {
 
 	private static final Log logger = LogFactory.getLog(LeaderRole.class);
 
@@ -30,16 +37,27 @@ public final class LeaderRole implements KvElectionListener {
 
 	private final ApplicationEventPublisher events;
 
+	private final Consumer<LeaderRole> follower;
+
 	private final LeaderTasks work = new LeaderTasks();
 
-	private final Set<Follower> jobs = ConcurrentHashMap.newKeySet();
+	/** The right under which the calling thread runs the turn of a job. */
+	private final ScopedValue<KvOwnership> turn = ScopedValue.newInstance();
+
+	private final Turn.Gate leaderGate = new Turn.Gate(this::leadership, () -> Turn.UNRECORDED);
+
+	private volatile @Nullable KvClient client;
 
 	private volatile @Nullable KvElection election;
 
-	LeaderRole(String name, LeadershipLifecycle.Settings settings, ApplicationEventPublisher events) {
+	private volatile @Nullable KvOwnership candidacy;
+
+	LeaderRole(String name, LeadershipLifecycle.Settings settings, ApplicationEventPublisher events,
+			Consumer<LeaderRole> follower) {
 		this.name = name;
 		this.settings = settings;
 		this.events = events;
+		this.follower = follower;
 	}
 
 	/** Joins the election, unless this instance is already a candidate. */
@@ -47,67 +65,114 @@ public final class LeaderRole implements KvElectionListener {
 		if (this.election != null) {
 			return;
 		}
+		this.client = client;
 		this.election = KvElection.join(client, this.settings.prefix(), this.name, this.settings.identity(),
 				this.settings.timeToLive(), this.settings.handOverTimeout().plus(INTERRUPT_TIMEOUT.multipliedBy(2)),
 				this);
+		this.follower.accept(this);
 	}
 
 	/**
-	 * Starts to hand over the leadership. Does not wait for work on the calling thread,
-	 * which may be closing the application.
-	 * @return the candidacy, which can be closed to wait for its end, or {@code null} if
-	 * there is none
+	 * Starts to hand over the leadership and the jobs. Does not wait for work on the
+	 * calling thread, which may be closing the application.
+	 * @return waits for the end of the candidacy; {@code null} if there is none
 	 */
 	@SuppressWarnings("FutureReturnValueIgnored") // see above
-	@Nullable KvElection leave() {
+	@Nullable Runnable leave() {
 		KvElection joined = this.election;
 		this.election = null;
-		if (joined != null) {
-			this.work.excludeCurrentThread();
-			joined.closeAsync();
+		if (joined == null) {
+			return null;
 		}
-		return joined;
+		this.follower.accept(this);
+		this.work.excludeCurrentThread();
+		if (joined.leadership() != null || !this.work.isActive()) {
+			joined.closeAsync();
+			return joined::close;
+		}
+		// An election only waits for the work of its leader.
+		CompletableFuture<Void> ended = CompletableFuture.runAsync(() -> {
+			endWork();
+			joined.closeAsync();
+		}, Thread::startVirtualThread);
+		return () -> {
+			ended.join();
+			joined.close();
+		};
 	}
 
 	public String name() {
 		return this.name;
 	}
 
-	LeaderTasks work() {
-		return this.work;
+	public LeadershipLifecycle.Settings settings() {
+		return this.settings;
 	}
 
-	/** Returns the modifiable set of this role's jobs that have a record. */
-	public Set<Follower> jobs() {
-		return this.jobs;
+	/** Returns the client. Only valid once this instance has been a candidate. */
+	public KvClient client() {
+		return requireNonNull(this.client);
+	}
+
+	LeaderTasks work() {
+		return this.work;
 	}
 
 	@Nullable KvElection election() {
 		return this.election;
 	}
 
+	/** Returns this instance's key in the election, whether it leads or waits. */
+	public @Nullable KvOwnership candidacy() {
+		KvOwnership key = this.candidacy;
+		return (this.election != null && key != null && key.isHeld()) ? key : null;
+	}
+
+	/** Returns the leadership or, within the turn of a job, the right to run that job. */
 	public @Nullable KvOwnership leadership() {
+		if (this.turn.isBound()) {
+			return (candidacy() != null && this.turn.get().isHeld()) ? this.turn.get() : null;
+		}
 		KvElection joined = this.election;
 		return (joined != null) ? joined.leadership() : null;
 	}
 
-	/** Returns the token of the last known leader, or 0. */
-	public long leaderToken() {
-		KvElection joined = this.election;
-		return (joined != null) ? joined.leaderToken() : 0;
+	/** Returns the gate of a scheduled call, or else one that the leader passes. */
+	Turn.Gate gateOr(Turn.@Nullable Gate scheduled) {
+		return (scheduled != null) ? scheduled : this.leaderGate;
 	}
 
-	/** Runs a task if this instance is the leader. */
-	<E extends Throwable> void run(LeaderTasks.Work<E> task) throws E {
-		this.work.run(this::leadership, task);
+	/** Calls a method, within which {@link #leadership} is the given ownership. */
+	<T extends @Nullable Object> T callAs(KvOwnership ownership, ScopedValue.CallableOp<T, Throwable> method)
+			throws Throwable {
+		KvElection joined = this.election;
+		boolean leads = joined != null && ownership.equals(joined.leadership());
+		return (leads && !this.turn.isBound()) ? method.call() : ScopedValue.where(this.turn, ownership).call(method);
+	}
+
+	@Override
+	public void onQueued(OwnedKey key) {
+		adopt(key);
+	}
+
+	@Override
+	public void onCandidatesChanged() {
+		this.follower.accept(this);
 	}
 
 	@Override
 	public void onGranted(KvOwnership leadership) {
 		logger.info("This instance is the leader of " + Text.quote(this.name));
-		leadership.onLost(this.work::interrupt);
-		this.jobs.forEach(Follower::check);
+		adopt(leadership);
 		this.events.publishEvent(KvLeadershipGrantedEvent.of(this.name, leadership));
+	}
+
+	private void adopt(KvOwnership key) {
+		if (!key.equals(this.candidacy)) {
+			this.candidacy = key;
+			key.onLost(this.work::interrupt);
+		}
+		this.follower.accept(this);
 	}
 
 	/**
@@ -116,25 +181,21 @@ public final class LeaderRole implements KvElectionListener {
 	 */
 	@Override
 	public void onRevoked(KvOwnership leadership) {
-		this.jobs.forEach(Follower::cancelWakeUp);
+		if (leadership.equals(this.candidacy)) {
+			this.candidacy = null;
+		}
+		this.follower.accept(this);
 		if (leadership.isHeld()) {
-			this.work.awaitEnd(this.settings.handOverTimeout());
-			this.work.interrupt();
-			this.work.awaitEnd(INTERRUPT_TIMEOUT);
+			endWork();
 		}
 		logger.info("This instance is no longer the leader of " + Text.quote(this.name));
 		this.events.publishEvent(KvLeadershipRevokedEvent.of(this.name, leadership));
 	}
 
-	/** A job, which follows the leadership. */
-	public interface Follower {
-
-		/** Called when this instance has become the leader. May block. */
-		void check();
-
-		/** Called when the leadership ends. */
-		void cancelWakeUp();
-
+	private void endWork() {
+		this.work.awaitEnd(this.settings.handOverTimeout());
+		this.work.interrupt();
+		this.work.awaitEnd(INTERRUPT_TIMEOUT);
 	}
 
 }

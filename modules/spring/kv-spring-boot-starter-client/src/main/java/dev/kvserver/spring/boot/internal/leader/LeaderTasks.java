@@ -28,11 +28,12 @@ final class LeaderTasks {
 	 * Adds a subscription if this instance is the leader.
 	 * @param leadership as for {@link #run}
 	 * @param cancel cancels the subscription, called by {@link #interrupt}
-	 * @return whether the subscription was added; if so, {@link #remove} must be called
-	 * when it ends
+	 * @return the leadership if the subscription was added, in which case {@link #remove}
+	 * must be called when it ends
 	 */
-	synchronized boolean add(Supplier<@Nullable KvOwnership> leadership, Runnable cancel) {
-		return leadership.get() != null && this.subscriptions.add(cancel);
+	synchronized @Nullable KvOwnership add(Supplier<@Nullable KvOwnership> leadership, Runnable cancel) {
+		KvOwnership current = leadership.get();
+		return (current != null && this.subscriptions.add(cancel)) ? current : null;
 	}
 
 	synchronized void remove(Runnable cancel) {
@@ -50,16 +51,17 @@ final class LeaderTasks {
 	 */
 	<E extends Throwable> void run(Supplier<@Nullable KvOwnership> leadership, Work<E> work) throws E {
 		boolean outermost;
+		KvOwnership current;
 		synchronized (this) {
 			KvOwnership outer = this.threads.get(Thread.currentThread());
-			KvOwnership current = (outer != null && outer.isHeld()) ? outer : leadership.get();
+			current = (outer != null && outer.isHeld()) ? outer : leadership.get();
 			if (current == null) {
 				return;
 			}
 			outermost = this.threads.putIfAbsent(Thread.currentThread(), current) == null;
 		}
 		try {
-			work.run();
+			work.run(current);
 		}
 		finally {
 			if (outermost) {
@@ -96,7 +98,7 @@ final class LeaderTasks {
 		cancellations.forEach(Runnable::run);
 	}
 
-	private synchronized boolean isActive() {
+	synchronized boolean isActive() {
 		return !this.threads.isEmpty() || !this.subscriptions.isEmpty();
 	}
 
@@ -125,7 +127,7 @@ final class LeaderTasks {
 	@FunctionalInterface
 	interface Work<E extends Throwable> {
 
-		void run() throws E;
+		void run(KvOwnership ownership) throws E;
 
 	}
 

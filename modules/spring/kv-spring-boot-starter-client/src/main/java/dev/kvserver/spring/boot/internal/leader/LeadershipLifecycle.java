@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -40,6 +41,9 @@ public final class LeadershipLifecycle extends PhasedLifecycle
 
 	/** The number of child contexts that use each role. Guarded by this. */
 	private final Map<String, Integer> users = new HashMap<>();
+
+	private volatile Consumer<LeaderRole> follower = (role) -> {
+	};
 
 	/**
 	 * Settings of all elections.
@@ -117,6 +121,14 @@ public final class LeadershipLifecycle extends PhasedLifecycle
 		return Set.copyOf(this.roles.keySet());
 	}
 
+	/**
+	 * Sets the receiver of changes of a role's candidates, before the start. It must not
+	 * block, and must not call this object.
+	 */
+	public void follow(Consumer<LeaderRole> receiver) {
+		this.follower = receiver;
+	}
+
 	public Settings settings() {
 		return this.settings;
 	}
@@ -130,7 +142,7 @@ public final class LeadershipLifecycle extends PhasedLifecycle
 			if (known != null) {
 				return known;
 			}
-			role = new LeaderRole(name, this.settings, this.context);
+			role = new LeaderRole(name, this.settings, this.context, (changed) -> this.follower.accept(changed));
 			this.roles.put(name, role);
 		}
 		if (isRunning()) {
@@ -167,12 +179,12 @@ public final class LeadershipLifecycle extends PhasedLifecycle
 	/** Blocks until other instances can lead, at most for the hand-over timeout. */
 	@Override
 	public void stop() {
-		List<KvElection> left;
+		List<Runnable> left;
 		synchronized (this) {
 			setRunning(false);
 			left = this.roles.values().stream().flatMap((role) -> Stream.ofNullable(role.leave())).toList();
 		}
-		left.forEach(KvElection::close);
+		left.forEach(Runnable::run);
 	}
 
 	/**
@@ -194,7 +206,7 @@ public final class LeadershipLifecycle extends PhasedLifecycle
 	 * {@link #stop}.
 	 */
 	void leave(Set<String> names) {
-		List<KvElection> left;
+		List<Runnable> left;
 		synchronized (this) {
 			left = names.stream()
 				.filter((name) -> this.users.merge(name, -1, Integer::sum) == 0)
@@ -203,7 +215,7 @@ public final class LeadershipLifecycle extends PhasedLifecycle
 				.toList();
 			this.users.values().removeIf((count) -> count <= 0);
 		}
-		left.forEach(KvElection::close);
+		left.forEach(Runnable::run);
 	}
 
 	/**

@@ -1,6 +1,5 @@
 package dev.kvserver.spring.boot.internal.leader;
 
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 import org.aopalliance.intercept.MethodInterceptor;
@@ -20,25 +19,16 @@ public final class ScheduledCall {
 	private static final String GATE = Turn.Gate.class.getName();
 
 	private static final MethodInterceptor BEFORE_ASYNC = (invocation) -> {
-		if (CURRENT.isBound()) {
-			keepGate((ProxyMethodInvocation) invocation);
-		}
+		keepGate((ProxyMethodInvocation) invocation);
 		return invocation.proceed();
 	};
 
-	private final Object bean;
-
-	private final Function<Boolean, @Nullable Turn> job;
+	private final Turn.Gate gate;
 
 	private boolean arrived;
 
-	private boolean matched;
-
-	private volatile boolean begun;
-
-	private ScheduledCall(Object bean, Function<Boolean, @Nullable Turn> job) {
-		this.bean = bean;
-		this.job = job;
+	private ScheduledCall(Turn.Gate gate) {
+		this.gate = gate;
 	}
 
 	/** Lets a proxy with {@code @Async} pass its turns on to the executor's threads. */
@@ -49,42 +39,31 @@ public final class ScheduledCall {
 		}
 	}
 
-	/**
-	 * Runs a task for a job. If the task belongs to another bean, its call is skipped.
-	 * @return whether the task has called the job's bean
-	 */
-	public static boolean run(Runnable task, Object bean, Function<Boolean, @Nullable Turn> job) {
-		ScheduledCall call = new ScheduledCall(bean, job);
-		ScopedValue.where(CURRENT, call).run(task);
-		return call.matched;
+	/** Runs Spring's task for a job, whose call has to pass the given gate. */
+	public static void run(Runnable task, Turn.Gate gate) {
+		ScopedValue.where(CURRENT, new ScheduledCall(gate)).run(task);
 	}
 
 	/** Returns the gate of a call, which also applies when other advice repeats it. */
-	static Turn.Gate keepGate(ProxyMethodInvocation invocation) {
+	static Turn.@Nullable Gate keepGate(ProxyMethodInvocation invocation) {
 		Turn.Gate gate = gate(invocation);
 		invocation.setUserAttribute(GATE, gate);
 		return gate;
 	}
 
-	/** The first call within a task is the scheduled one, and all others are nested. */
-	static Turn.Gate gate(ProxyMethodInvocation invocation) {
+	/**
+	 * Returns the gate of a scheduled call, and {@code null} for any other. The first
+	 * call within a task is the scheduled one, and all others are nested.
+	 */
+	static Turn.@Nullable Gate gate(ProxyMethodInvocation invocation) {
 		if (invocation.getUserAttribute(GATE) instanceof Turn.Gate passedOn) {
 			return passedOn;
 		}
 		if (!CURRENT.isBound() || CURRENT.get().arrived) {
-			return Turn.Gate.OPEN;
+			return null;
 		}
-		ScheduledCall call = CURRENT.get();
-		call.arrived = true;
-		call.matched = invocation.getProxy() == call.bean;
-		return call.matched ? call::begin : Turn.Gate.CLOSED;
-	}
-
-	/** Each further attempt, such as one by {@code @Retryable}, is a turn of its own. */
-	private @Nullable Turn begin() {
-		Turn turn = this.job.apply(this.begun);
-		this.begun = turn != null;
-		return turn;
+		CURRENT.get().arrived = true;
+		return CURRENT.get().gate;
 	}
 
 }

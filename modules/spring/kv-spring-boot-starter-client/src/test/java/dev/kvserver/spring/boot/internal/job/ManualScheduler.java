@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.core.task.TaskDecorator;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.Trigger;
 import org.springframework.scheduling.support.SimpleTriggerContext;
@@ -26,6 +27,8 @@ final class ManualScheduler implements TaskScheduler {
 	private final List<Entry> entries = new CopyOnWriteArrayList<>();
 
 	private final List<RuntimeException> failures = new CopyOnWriteArrayList<>();
+
+	private volatile TaskDecorator decorator = (task) -> task;
 
 	ManualScheduler(InstantSource time) {
 		this.clock = time.withZone(ZoneOffset.UTC);
@@ -42,6 +45,10 @@ final class ManualScheduler implements TaskScheduler {
 				}
 			}
 		}
+	}
+
+	void decorate(TaskDecorator wrapper) {
+		this.decorator = wrapper;
 	}
 
 	List<RuntimeException> failures() {
@@ -106,12 +113,14 @@ final class ManualScheduler implements TaskScheduler {
 
 		void run() {
 			try {
-				this.task.run();
+				ManualScheduler.this.decorator.decorate(this.task).run();
 			}
 			catch (RuntimeException ex) {
 				ManualScheduler.this.failures.add(ex);
 			}
-			Instant later = this.next.nextExecution(new SimpleTriggerContext(getClock()));
+			SimpleTriggerContext context = new SimpleTriggerContext(getClock());
+			context.update(this.time, this.time, getClock().instant());
+			Instant later = this.next.nextExecution(context);
 			if (later != null) {
 				this.time = later;
 				ManualScheduler.this.entries.add(this);

@@ -7,7 +7,7 @@ import org.springframework.resilience.annotation.Retryable;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** Beans with each kind of schedule, for {@link ScheduledJobsTests}. */
+/** Beans with each kind of schedule, for {@link JobInstances}. */
 final class SampleJobs {
 
 	private SampleJobs() {
@@ -38,7 +38,21 @@ final class SampleJobs {
 		}
 
 		@KvLeaderOnly
-		@Scheduled(cron = "0 0 * * * *")
+		@Scheduled(cron = "${cron:0 0 * * * *}")
+		void run() {
+			this.step.run();
+		}
+
+	}
+
+	/** Makes its instance a candidate. */
+	static class Unscheduled extends Jobs {
+
+		Unscheduled(Step step) {
+			super(step);
+		}
+
+		@KvLeaderOnly
 		void run() {
 			this.step.run();
 		}

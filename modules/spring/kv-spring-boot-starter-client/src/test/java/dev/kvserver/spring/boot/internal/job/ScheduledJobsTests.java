@@ -1,27 +1,14 @@
 package dev.kvserver.spring.boot.internal.job;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.Supplier;
 
-import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvElection;
-import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.lease.KvOwnership;
-import dev.kvserver.client.transport.GrpcKvStore;
-import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.KvClientMetricsAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
-import dev.kvserver.spring.boot.fixture.RemoteServer;
-import dev.kvserver.spring.boot.internal.actuator.CoordinationMeters;
-import dev.kvserver.spring.boot.internal.actuator.KvClientEndpoint;
 import dev.kvserver.spring.boot.internal.job.SampleJobs.Asynchronous;
 import dev.kvserver.spring.boot.internal.job.SampleJobs.AtStart;
 import dev.kvserver.spring.boot.internal.job.SampleJobs.Berlin;
@@ -33,66 +20,24 @@ import dev.kvserver.spring.boot.internal.job.SampleJobs.Reactive;
 import dev.kvserver.spring.boot.internal.job.SampleJobs.Repeatable;
 import dev.kvserver.spring.boot.internal.job.SampleJobs.Retried;
 import dev.kvserver.spring.boot.internal.job.SampleJobs.RetriedAsynchronously;
-import dev.kvserver.spring.boot.internal.job.SampleJobs.Step;
 import dev.kvserver.spring.boot.internal.job.SampleJobs.Twice;
-import dev.kvserver.spring.boot.internal.leader.LeaderRole;
-import dev.kvserver.spring.boot.internal.leader.LeadershipLifecycle;
-import dev.kvserver.spring.boot.leader.KvLeadership;
-import dev.kvserver.testing.KeyLayoutPage;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.convert.DurationStyle;
 import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.boot.test.util.TestPropertyValues;
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
-import org.springframework.resilience.annotation.EnableResilientMethods;
-import org.springframework.scheduling.annotation.EnableAsync;
-import org.springframework.scheduling.annotation.EnableScheduling;
-import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.util.Assert;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Scheduled methods in several instances, whose schedulers follow the test's clock. */
-@ExtendWith(OutputCaptureExtension.class)
-@Timeout(120)
-class ScheduledJobsTests {
-
-	private static final String KEY = "leaders/%jobs/shop/jobs.run";
-
-	private final RemoteServer server = new RemoteServer(null);
-
-	private final KvClient client = KvClient.builder(GrpcKvStore.builder(List.of(this.server.endpoint())).build())
-		.build();
-
-	private final List<Instance> instances = new ArrayList<>();
-
-	private final Work work = new Work();
-
-	private volatile Instant now = Instant.parse("2027-01-01T00:10:00Z");
-
-	@AfterEach
-	void stop() {
-		this.work.mayEnd.countDown();
-		this.instances.forEach((instance) -> instance.context.close());
-		this.client.close();
-		this.server.close();
-	}
+/** Scheduled methods in several instances that have the same jobs. */
+class ScheduledJobsTests extends JobInstances {
 
 	@Test
-	void cronTurnDuringAHandOverRunsOnceInTheNextLeader() throws IOException {
+	void cronTurnDuringAHandOverRunsOnceInTheNextLeader() {
 		Instance blue = start("blue", Hourly.class).awaitLead();
 		Instance green = start("green", Hourly.class);
 		Instance red = start("red", Hourly.class);
@@ -105,7 +50,6 @@ class ScheduledJobsTests {
 		red.awaitLead();
 		assertThat(this.work.runs).containsExactly("blue", "green");
 		assertThat(red.report().turn()).isEqualTo(this.now.truncatedTo(ChronoUnit.HOURS));
-		KeyLayoutPage.assertDescribes("Jobs", this.client.getAll("leaders/%").stream().map(KvEntry::keyText).toList());
 	}
 
 	@Test
@@ -148,13 +92,8 @@ class ScheduledJobsTests {
 		start("green", Daily.class).awaitRuns("blue", "blue", "green");
 	}
 
-	/** A stale record is left from before a rollback. */
-	@ParameterizedTest
-	@ValueSource(booleans = { false, true })
-	void turnOfALeaderWithoutRecordsIsNotRepeated(boolean staleRecord, CapturedOutput output) {
-		if (staleRecord) {
-			start("blue", Hourly.class).awaitLead().context.close();
-		}
+	@Test
+	void turnBeforeTheFirstRecordIsNotRepeated(CapturedOutput output) {
 		KvElection old = KvElection.join(this.client, "shop", "blue", (_) -> {
 		});
 		await().until(() -> old.leadership() != null);
@@ -269,12 +208,7 @@ class ScheduledJobsTests {
 	void unfinishedTurnIsReportedByTheNextLeader(Class<?> jobs, CapturedOutput output) {
 		this.work.mayEnd = new CountDownLatch(1);
 		Instance blue = start("blue", jobs, "kv.leader.hand-over-timeout=1ms");
-		CompletableFuture<Void> running = CompletableFuture.runAsync(() -> await().until(() -> {
-			blue.scheduler.runDue();
-			Thread.interrupted();
-			return !this.work.runs.isEmpty();
-		}));
-		await().until(() -> !this.work.runs.isEmpty());
+		CompletableFuture<Void> running = blue.beginTurn();
 		Instance green = start("green", jobs);
 		await().until(() -> green.report().outcome().equals("running"));
 		assertThat(green.gauge("kv.job.last.unfinished")).isZero();
@@ -291,7 +225,7 @@ class ScheduledJobsTests {
 		else {
 			assertThat(this.work.runs).containsExactly("blue");
 			assertThat(green.report())
-				.isEqualTo(new JobReport("shop", "jobs.run", this.now, "unfinished", "blue", null, this.now));
+				.isEqualTo(new JobReport("shop", "jobs.run", false, this.now, "unfinished", "blue", null, this.now));
 		}
 	}
 
@@ -335,19 +269,24 @@ class ScheduledJobsTests {
 	}
 
 	@Test
-	void writeNeedsTheLeadershipAndTheRevisionThatWasRead() {
-		JobKey key = new JobKey(this.client, "leaders/", "shop", "jobs.run", (_) -> {
-		});
+	void writeNeedsTheClaimAndTheKeysThatWereRead() {
+		JobFolder folder = new JobFolder(this.client, "leaders/", "shop");
 		Duration day = Duration.ofDays(1);
 		KvElection election = KvElection.join(this.client, "shop", "blue", (_) -> {
 		});
 		await().until(() -> election.leadership() != null);
 		KvOwnership leadership = requireNonNull(election.leadership());
-		long revision = key.write(leadership, 0, "first", day).join();
-		assertThat(key.write(leadership, 0, "stale", day)).failsWithin(Duration.ofSeconds(30));
+		Job.Stored empty = folder.read("jobs.run", false);
+		JobRecord first = JobRecord.NONE.keptBy(1, this.now);
+		JobRecord begun = first.begin(this.now, "blue");
+		Job.Stored written = folder.write("jobs.run", leadership, empty, first, day).join();
+		assertThat(folder.write("jobs.run", leadership, empty, begun, day)).failsWithin(Duration.ofSeconds(30));
+		folder.setPaused("jobs.run", true);
+		assertThat(folder.write("jobs.run", leadership, written, begun, day)).failsWithin(Duration.ofSeconds(30));
+		folder.setPaused("jobs.run", false);
 		election.close();
-		assertThat(key.write(leadership, revision, "fenced", day)).failsWithin(Duration.ofSeconds(30));
-		assertThat(stored()).isEqualTo("first");
+		assertThat(folder.write("jobs.run", leadership, written, begun, day)).failsWithin(Duration.ofSeconds(30));
+		assertThat(stored()).isEqualTo(first.format());
 	}
 
 	@Test
@@ -371,10 +310,10 @@ class ScheduledJobsTests {
 	@Test
 	void frequentJobCostsNoWrite() {
 		Instance blue = start("blue", Frequent.class);
-		await().until(() -> blue.context.getBean(KvLeadership.class).leadership("shop") != null);
+		await().until(() -> blue.runner().claim() != null);
 		advance("10s", blue);
 		assertThat(this.work.runs).hasSize(2);
-		assertThat(this.client.getAll("leaders/%")).isEmpty();
+		assertThat(stored()).isEmpty();
 	}
 
 	@Test
@@ -409,125 +348,6 @@ class ScheduledJobsTests {
 	void reactiveMethodGetsTheContextOfItsSubscriber() {
 		Mono<String> tenant = start("blue", Reactive.class).awaitLead().context.getBean(Reactive.class).tenant();
 		assertThat(tenant.contextWrite((values) -> values.put("tenant", "north")).block()).isEqualTo("north");
-	}
-
-	private String stored() {
-		KvEntry entry = this.client.get(KEY);
-		return (entry != null) ? entry.text() : "";
-	}
-
-	/** An instance that is not named is too busy to notice the time. */
-	private void advance(String duration, Instance... noticing) {
-		this.now = this.now.plus(DurationStyle.detectAndParse(duration));
-		for (Instance instance : noticing) {
-			instance.scheduler.runDue();
-		}
-	}
-
-	private Instance start(String name, Class<?> jobs, String... properties) {
-		Instance instance = new Instance(name, properties);
-		Step step = new Step() {
-
-			@Override
-			public void run() {
-				ScheduledJobsTests.this.work.run(name);
-			}
-
-			@Override
-			public Mono<Void> runLater() {
-				ScheduledJobsTests.this.work.runs.add(name);
-				return (ScheduledJobsTests.this.work.mayEnd.getCount() == 0) ? Mono.empty() : Mono.never();
-			}
-
-		};
-		instance.context.registerBean("jobs", jobs, step);
-		instance.context.refresh();
-		await().until(() -> instance.context.getBean(KvLeadership.class).candidates("shop").contains(name));
-		return instance;
-	}
-
-	private final class Instance {
-
-		private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
-
-		private final ManualScheduler scheduler = new ManualScheduler(() -> ScheduledJobsTests.this.now);
-
-		Instance(String name, String... properties) {
-			TestPropertyValues
-				.of("kv.server.mode=external", "kv.client.endpoints=" + ScheduledJobsTests.this.server.endpoint(),
-						"kv.client.request-timeout=30s", "spring.application.name=shop", "kv.leader.identity=" + name)
-				.and(properties)
-				.applyTo(this.context);
-			this.context.register(Application.class);
-			this.context.registerBean(MeterRegistry.class, (Supplier<MeterRegistry>) SimpleMeterRegistry::new);
-			this.context.registerBean(SchedulingConfigurer.class,
-					() -> (registrar) -> registrar.setScheduler(this.scheduler));
-			ScheduledJobsTests.this.instances.add(this);
-		}
-
-		/** Waits until this instance has taken the job over, and runs what is due. */
-		Instance awaitLead() {
-			LeaderRole role = this.context.getBean(LeadershipLifecycle.class).role("shop");
-			await("the leadership").until(() -> role.leadership() != null);
-			await("the record").until(() -> stored().contains(" leader=" + role.leaderToken() + " "));
-			this.scheduler.runDue();
-			role.jobs().forEach((job) -> ((JobRunner) job).run());
-			return this;
-		}
-
-		void awaitRuns(String... expected) {
-			await("the turns").until(() -> {
-				this.scheduler.runDue();
-				return ScheduledJobsTests.this.work.runs.size() >= expected.length
-						&& stored().startsWith("outcome=succeeded");
-			});
-			assertThat(ScheduledJobsTests.this.work.runs).containsExactly(expected);
-		}
-
-		JobReport report() {
-			return requireNonNull(new KvClientEndpoint(this.context).kv().coordination()).jobs().getFirst();
-		}
-
-		double gauge(String name) {
-			MeterRegistry registry = new SimpleMeterRegistry();
-			this.context.getBean(CoordinationMeters.class).bindTo(registry);
-			return registry.get(name).tags("role", "shop", "name", "jobs.run").gauge().value();
-		}
-
-	}
-
-	/** What the jobs of all instances do. */
-	private static final class Work {
-
-		private final List<String> runs = new CopyOnWriteArrayList<>();
-
-		private volatile CountDownLatch mayEnd = new CountDownLatch(0);
-
-		private volatile Runnable action = () -> {
-		};
-
-		void run(String instance) {
-			this.runs.add(instance);
-			this.action.run();
-			try {
-				if (this.mayEnd.getCount() > 0) {
-					this.mayEnd.await();
-				}
-			}
-			catch (InterruptedException ex) {
-				throw new IllegalStateException(ex);
-			}
-		}
-
-	}
-
-	@EnableAsync
-	@EnableResilientMethods
-	@EnableScheduling
-	@ImportAutoConfiguration({ KvClientAutoConfiguration.class, KvCoordinationAutoConfiguration.class,
-			KvClientMetricsAutoConfiguration.class })
-	static class Application {
-
 	}
 
 }

@@ -1,0 +1,251 @@
+package dev.kvserver.spring.boot.internal.job;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ConcurrentModificationException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.access.ClientInternals;
+import dev.kvserver.client.internal.key.KeyNames;
+import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
+import dev.kvserver.client.internal.runtime.FeatureRegistry;
+import dev.kvserver.client.internal.write.Write;
+import dev.kvserver.client.internal.write.WriteEvidence;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.client.watch.KvWatch;
+import dev.kvserver.client.watch.KvWatchListener;
+import dev.kvserver.client.watch.KvWatchRequest;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import dev.kvserver.spring.boot.internal.job.Roster.Candidate;
+import dev.kvserver.spring.boot.internal.job.Roster.JobList;
+import dev.kvserver.spring.boot.job.KvJobOutcome;
+import org.jspecify.annotations.Nullable;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+
+/**
+ * The keys of a role's jobs: their records, their pauses, and the candidates' lists. The
+ * methods block unless they return a future or a watch. Thread-safe.
+ */
+final class JobFolder {
+
+	/** No election has this name, since the percent sign of a role is escaped. */
+	private static final String JOBS = "%jobs/";
+
+	private static final String LISTS = "%lists/";
+
+	private static final String PAUSED = "%paused/";
+
+	/** The lease of the candidate, and the number of a further list. */
+	private static final Pattern LIST = Pattern.compile(LISTS + "(\\p{XDigit}{1,16})(?:-(\\d{1,9}))?");
+
+	/**
+	 * Begins the key under which release 0.3.0 has the record of a scoped bean. If that
+	 * key exists, it is written too, so that a rollback repeats no turn.
+	 */
+	private static final String FORMER = "scopedTarget.";
+
+	/** Keeps the time to live within the range of a lease. */
+	private static final long MAX_DAYS = 3650;
+
+	private final ClientParts client;
+
+	private final String prefix;
+
+	private final String election;
+
+	private final String folder;
+
+	JobFolder(KvClient client, String prefix, String role) {
+		this.client = ClientInternals.of(client);
+		this.prefix = prefix;
+		this.election = prefix + KeyNames.escape(role) + "/";
+		this.folder = prefix + JOBS + KeyNames.escape(role) + "/";
+	}
+
+	String path() {
+		return this.folder;
+	}
+
+	ClientScheduler scheduler() {
+		return this.client.scheduler();
+	}
+
+	/** Tells the console where the jobs are. */
+	void register() {
+		this.client.features().add(FeatureRegistry.Kind.JOBS, this.prefix + JOBS);
+	}
+
+	/** Watches all keys, beginning with their values. */
+	KvWatch watch(KvWatchListener listener) {
+		return this.client.watcher().background().watch(KvWatchRequest.prefix(this.folder).initialValues(), listener);
+	}
+
+	/** Watches the changes that are newer than a roster. */
+	KvWatch watchAfter(Roster roster, KvWatchListener listener) {
+		KvWatchRequest request = KvWatchRequest.prefix(this.folder).fromRevision(roster.revision() + 1);
+		return this.client.watcher().background().watch(request, listener);
+	}
+
+	/** Returns the job whose record has a key, or {@code null} for any other key. */
+	@Nullable String jobOfRecord(String key) {
+		String name = key.substring(this.folder.length());
+		return name.contains("/") ? null : unescape(name.startsWith(FORMER) ? name.substring(FORMER.length()) : name);
+	}
+
+	/** Returns the job that a key pauses, or {@code null} for any other key. */
+	@Nullable String jobOfPause(String key) {
+		String start = this.folder + PAUSED;
+		return key.startsWith(start) ? unescape(key.substring(start.length())) : null;
+	}
+
+	ByteString recordKey(String job) {
+		return copyFromUtf8(this.folder + KeyNames.escape(job));
+	}
+
+	private ByteString pauseKey(String job) {
+		return copyFromUtf8(this.folder + PAUSED + KeyNames.escape(job));
+	}
+
+	Roster readRoster() {
+		TxnResponse found = read(Stream.of(this.election, this.folder)
+			.map((start) -> Requests.op(Requests.prefix(copyFromUtf8(start)).build())));
+		Map<Long, Map<Integer, JobList>> lists = new HashMap<>();
+		Set<String> paused = new HashSet<>();
+		Map<String, String> values = new HashMap<>();
+		for (KvEntry entry : entries(found, 1)) {
+			Matcher list = LIST.matcher(entry.keyText().substring(this.folder.length()));
+			String pause = jobOfPause(entry.keyText());
+			String record = jobOfRecord(entry.keyText());
+			if (list.matches()) {
+				lists.computeIfAbsent(Long.parseUnsignedLong(list.group(1), 16), (_) -> new HashMap<>())
+					.put((list.group(2) != null) ? Integer.parseInt(list.group(2)) : 0, parseList(entry));
+			}
+			else if (pause != null) {
+				paused.add(pause);
+			}
+			else if (record != null && (entry.key().equals(recordKey(record)) || !values.containsKey(record))) {
+				values.put(record, entry.text());
+			}
+		}
+		List<Candidate> candidates = entries(found, 0).stream()
+			.filter((entry) -> entry.keyText().indexOf('/', this.election.length()) < 0)
+			.map((entry) -> new Candidate(entry.createRevision(), entry.lease(), entry.text(),
+					lists.getOrDefault(entry.lease(), Map.of())))
+			.toList();
+		return new Roster(found.getHeader().getRevision(), candidates, paused, values);
+	}
+
+	private static JobList parseList(KvEntry entry) {
+		return new JobList(entry.createRevision(),
+				Stream.of(entry.text().split("/", -1))
+					.filter((name) -> !name.isEmpty())
+					.map(JobFolder::unescape)
+					.collect(Collectors.toSet()));
+	}
+
+	/**
+	 * Writes lists on a candidate's lease, and deletes the further lists that are empty.
+	 */
+	void writeLists(KvOwnership candidacy, long lease, Map<Integer, Set<String>> lists) {
+		TxnRequest.Builder request = TxnRequest.newBuilder().addCompare(candidacy.condition());
+		lists.forEach((number, jobs) -> {
+			ByteString key = copyFromUtf8(
+					this.folder + LISTS + Long.toHexString(lease) + ((number > 0) ? "-" + number : ""));
+			String value = jobs.stream().map(KeyNames::escape).sorted().collect(Collectors.joining("/"));
+			request.addSuccess((number > 0 && jobs.isEmpty()) ? Requests.deleteOp(key)
+					: Requests.putOp(key, copyFromUtf8(value), lease));
+		});
+		this.client.writer().background().execute(Write.of(request.build()).idempotent().usingReserve());
+	}
+
+	/** See {@link Job.Host#read}. */
+	Job.Stored read(String job, boolean scoped) {
+		TxnResponse found = read(Stream.of(recordKey(job), pauseKey(job), recordKey(FORMER + job))
+			.limit(scoped ? 3 : 2)
+			.map(Requests::getOp));
+		return new Job.Stored(found.getHeader().getRevision(), text(found, 0), scoped ? text(found, 2) : "",
+				!entries(found, 1).isEmpty());
+	}
+
+	/** See {@link Job.Host#write}. */
+	CompletableFuture<Job.Stored> write(String job, KvOwnership claim, Job.Stored expected, JobRecord record,
+			Duration timeToLive) {
+		String value = record.format();
+		boolean former = !expected.formerValue().isEmpty();
+		List<ByteString> keys = former ? List.of(recordKey(job), recordKey(FORMER + job)) : List.of(recordKey(job));
+		Write write = Write.expiring(deadline(timeToLive), (lease) -> {
+			TxnRequest.Builder request = TxnRequest.newBuilder().addCompare(claim.condition());
+			keys.forEach((key) -> request.addCompare(Requests.notModifiedAfter(key, expected.revision()))
+				.addSuccess(Requests.putOp(key, copyFromUtf8(value), lease)));
+			if (record.outcome() == KvJobOutcome.RUNNING && !expected.paused()) {
+				request.addCompare(Requests.createdAt(pauseKey(job), 0));
+			}
+			return request.build();
+		}).idempotent();
+		// A job may be what makes room in a full store.
+		return this.client.writer().background().submit(write.usingReserve()).thenApply((response) -> {
+			if (!response.getSucceeded()) {
+				throw new ConcurrentModificationException("The job's keys have changed, or its claim has ended");
+			}
+			return new Job.Stored(response.getHeader().getRevision(), value, former ? value : "", expected.paused());
+		});
+	}
+
+	/** Replaces a record with a request. The instances remember the record. */
+	void request(String job) {
+		Write write = Write
+			.expiring(deadline(Job.RETENTION),
+					(lease) -> TxnRequest.newBuilder()
+						.addSuccess(Requests.putOp(recordKey(job), copyFromUtf8(JobRecord.REQUEST), lease))
+						.build())
+			.atMostOnce(WriteEvidence.NONE);
+		this.client.writer().background().execute(write.usingReserve());
+	}
+
+	void setPaused(String job, boolean paused) {
+		RequestOp change = paused ? Requests.putOp(pauseKey(job), ByteString.EMPTY, 0)
+				: Requests.deleteOp(pauseKey(job));
+		this.client.writer().background().execute(Write.of(change).atMostOnce(WriteEvidence.NONE).usingReserve());
+	}
+
+	/** The writes of a day share a lease. */
+	private Instant deadline(Duration timeToLive) {
+		Instant today = scheduler().timer().now().truncatedTo(ChronoUnit.DAYS);
+		return today.plus(Duration.ofDays(Math.min(timeToLive.toDays(), MAX_DAYS) + 2));
+	}
+
+	private TxnResponse read(Stream<RequestOp> reads) {
+		return this.client.reader().background().read(TxnRequest.newBuilder().addAllSuccess(reads.toList()).build());
+	}
+
+	private static List<KvEntry> entries(TxnResponse found, int index) {
+		return found.getResponses(index).getResponseRange().getKvsList().stream().map(KvEntry::of).toList();
+	}
+
+	private static String text(TxnResponse found, int index) {
+		return entries(found, index).stream().findFirst().map(KvEntry::text).orElse("");
+	}
+
+	private static String unescape(String name) {
+		return name.replace("%2F", "/").replace("%25", "%");
+	}
+
+}

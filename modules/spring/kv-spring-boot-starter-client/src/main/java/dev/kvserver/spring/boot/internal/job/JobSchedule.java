@@ -1,0 +1,153 @@
+package dev.kvserver.spring.boot.internal.job;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+
+import dev.kvserver.spring.boot.job.KvJobOutcome;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.scheduling.Trigger;
+import org.springframework.scheduling.support.SimpleTriggerContext;
+
+import static dev.kvserver.spring.boot.internal.job.JobRecord.later;
+
+/** One {@code @Scheduled} annotation of a job, as this instance has scheduled it. */
+sealed interface JobSchedule {
+
+	/** Returns when the schedule began in this instance. */
+	Instant start();
+
+	/** Returns the time before which this instance repeats no unfinished turn. */
+	Instant ready();
+
+	/** Returns the first turn that follows a record and a time, if there is one. */
+	@Nullable Instant first(JobRecord record, Instant after);
+
+	/** Counts the turns, from the given one on, that a turn at a later time replaces. */
+	long countSuperseded(Instant first, Instant time);
+
+	/**
+	 * A cron expression.
+	 *
+	 * @param zone the zone of the scheduler's clock, for a trigger that has none
+	 */
+	record Cron(Trigger trigger, ZoneId zone, Instant start) implements JobSchedule {
+
+		/** The number of turns from which the period is averaged. */
+		private static final int SAMPLED_TURNS = 60;
+
+		/** Limits the work after a jump of the clock. */
+		private static final int MAX_COUNTED_TURNS = 100_000;
+
+		@Override
+		public Instant ready() {
+			return JobRecord.NEVER;
+		}
+
+		@Override
+		public @Nullable Instant first(JobRecord record, Instant after) {
+			return next(after);
+		}
+
+		@Override
+		public long countSuperseded(Instant first, Instant time) {
+			long count = 0;
+			for (Instant turn = first; turn != null && turn.isBefore(time); turn = next(turn)) {
+				if (++count == MAX_COUNTED_TURNS) {
+					break;
+				}
+			}
+			return count;
+		}
+
+		/** Returns a turn or, if it is late, the latest one that is due. */
+		Instant latest(Instant turn, Instant now) {
+			Instant latest = turn;
+			for (Instant next = next(turn); next != null && !next.isAfter(now); next = next(next)) {
+				latest = next;
+			}
+			return latest;
+		}
+
+		/** Begins at a fixed time, so that all instances get the same result. */
+		@Nullable Duration period() {
+			Cron universal = new Cron(this.trigger, ZoneOffset.UTC, this.start);
+			Instant first = universal.next(Instant.EPOCH);
+			Instant last = first;
+			for (int turn = 0; turn < SAMPLED_TURNS && last != null; turn++) {
+				last = universal.next(last);
+			}
+			return (first != null && last != null) ? Duration.between(first, last).dividedBy(SAMPLED_TURNS) : null;
+		}
+
+		/** Spring's expression may not advance where summer time is half an hour. */
+		@Nullable Instant next(Instant after) {
+			Instant next = this.trigger.nextExecution(new SimpleTriggerContext(Clock.fixed(after, this.zone)));
+			return (next != null && next.isAfter(after)) ? next : null;
+		}
+
+	}
+
+	/**
+	 * A rate or a delay.
+	 *
+	 * @param fromEnd whether the period counts from the end of a turn
+	 * @param initialDelay counts from the creation of the record
+	 */
+	record Interval(Duration period, boolean fromEnd, Duration initialDelay, Instant start) implements JobSchedule {
+
+		/** Frequent deployments must not keep a job with a long delay from running. */
+		private static final Duration MAX_WARM_UP = Duration.ofMinutes(10);
+
+		@Override
+		public Instant ready() {
+			Duration warmUp = (this.initialDelay.compareTo(MAX_WARM_UP) < 0) ? this.initialDelay : MAX_WARM_UP;
+			return warmUp.isPositive() ? this.start.plus(warmUp) : JobRecord.NEVER;
+		}
+
+		@Override
+		public @Nullable Instant first(JobRecord record, Instant after) {
+			return (this.fromEnd && record.outcome() == KvJobOutcome.RUNNING) ? null : later(due(record), after);
+		}
+
+		@Override
+		public long countSuperseded(Instant first, Instant time) {
+			return this.fromEnd ? 0 : Math.max(0, Duration.between(first, time).dividedBy(this.period));
+		}
+
+		/** Returns when the turn that follows a record is due. */
+		Instant due(JobRecord record) {
+			Instant last = this.fromEnd ? later(record.latest(), record.ended()) : record.latest();
+			if (!last.equals(JobRecord.NEVER)) {
+				return later(last.plus(this.period), ready());
+			}
+			return this.initialDelay.isPositive() ? later(record.keptSince().plus(this.initialDelay), ready())
+					: ready();
+		}
+
+	}
+
+	/** A single turn after the start of this instance. */
+	record Once(Instant start) implements JobSchedule {
+
+		@Override
+		public Instant ready() {
+			return this.start;
+		}
+
+		@Override
+		public @Nullable Instant first(JobRecord record, Instant after) {
+			return null;
+		}
+
+		@Override
+		public long countSuperseded(Instant first, Instant time) {
+			return 0;
+		}
+
+	}
+
+}

@@ -1,0 +1,284 @@
+package dev.kvserver.spring.boot.internal.job;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+
+import dev.kvserver.api.internal.Text;
+import dev.kvserver.client.internal.call.CallFailures;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.client.watch.KvWatch;
+import dev.kvserver.client.watch.KvWatchListener;
+import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.spring.boot.internal.leader.LeaderRole;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * The jobs of one role in this instance. After each change of the candidates, their lists
+ * or the pauses, it reads the {@link Roster} again, corrects the lists of this instance,
+ * and lets the jobs check for a turn. A role that has no job in any instance only costs a
+ * watch. Thread-safe.
+ */
+final class RoleJobs implements KvWatchListener {
+
+	private static final Log logger = LogFactory.getLog(RoleJobs.class);
+
+	private final String name;
+
+	private final Map<String, JobRunner> runners = new ConcurrentSkipListMap<>();
+
+	private final JobLists lists = new JobLists();
+
+	private final AtomicBoolean updatePending = new AtomicBoolean();
+
+	private final AtomicBoolean retryPending = new AtomicBoolean();
+
+	/** Is {@code null} until this instance has become a candidate. */
+	private volatile @Nullable Connection connection;
+
+	private volatile @Nullable KvWatch watch;
+
+	private volatile @Nullable Roster roster;
+
+	/** Whether the store has a list or a pause, so that somebody has jobs. */
+	private volatile boolean used;
+
+	/** Whether the store has rejected the last update for good, as for a permission. */
+	private volatile boolean rejected;
+
+	private volatile boolean closed;
+
+	RoleJobs(String name) {
+		this.name = name;
+	}
+
+	String name() {
+		return this.name;
+	}
+
+	JobRunner runner(String job) {
+		return this.runners.computeIfAbsent(job, (_) -> new JobRunner(this, job));
+	}
+
+	/** Returns the jobs that this instance has ever had, by name. */
+	Map<String, JobRunner> runners() {
+		return this.runners;
+	}
+
+	String identity() {
+		return requireNonNull(this.connection).role().settings().identity();
+	}
+
+	JobFolder folder() {
+		return requireNonNull(this.connection).folder();
+	}
+
+	boolean isPaused(String job) {
+		Roster known = this.roster;
+		return known != null && known.paused().contains(job);
+	}
+
+	/** Returns the right to run a job, if this instance has it. Does not block. */
+	@Nullable KvOwnership claim(String job) {
+		Connection current = this.connection;
+		KvOwnership candidacy = (current != null) ? current.role().candidacy() : null;
+		Roster known = this.roster;
+		if (current == null || candidacy == null || known == null) {
+			// Without access to the lists, this candidate has none, and thus all jobs.
+			return (current != null && this.rejected) ? current.role().leadership() : null;
+		}
+		long place = this.lists.place(job, candidacy.token(), known);
+		return (place == Roster.NO_PLACE) ? null
+				: (place == candidacy.token()) ? candidacy : new Claim(candidacy, place);
+	}
+
+	/** Notes a change of the role's candidates. Does not block. */
+	void follow(LeaderRole role) {
+		if (role.candidacy() == null) {
+			this.runners.values().forEach(JobRunner::cancelWakeUp);
+		}
+		else {
+			connect(role);
+		}
+		update();
+	}
+
+	/** A child context that returns has a new object for the same role. */
+	private synchronized void connect(LeaderRole role) {
+		Connection old = this.connection;
+		if (old == null) {
+			JobFolder folder = new JobFolder(role.client(), role.settings().prefix(), this.name);
+			this.connection = new Connection(role, folder, folder.scheduler().listeners().sequential());
+		}
+		else if (!old.role().equals(role)) {
+			this.connection = new Connection(role, old.folder(), old.updates());
+		}
+	}
+
+	/** Brings the roster, the lists and the jobs up to date. Does not block. */
+	void update() {
+		Connection current = this.connection;
+		if (current != null && !current.folder().scheduler().isClosed() && !this.updatePending.getAndSet(true)) {
+			current.updates().execute(this::updateNow);
+		}
+	}
+
+	private void updateNow() {
+		this.updatePending.set(false);
+		KvOwnership candidacy = requireNonNull(this.connection).role().candidacy();
+		if (candidacy == null || this.closed) {
+			return;
+		}
+		try {
+			KvWatch current = this.watch;
+			if (current == null || !current.isRunning()) {
+				this.watch = folder().watch(this);
+			}
+			if (this.used || !this.runners.isEmpty()) {
+				updateLists(candidacy);
+			}
+			this.rejected = false;
+		}
+		catch (RuntimeException ex) {
+			failed(ex);
+		}
+		this.runners.values().forEach(JobRunner::check);
+	}
+
+	private void updateLists(KvOwnership candidacy) {
+		folder().register();
+		this.lists.update(candidacy.token(), this::ownJobs);
+		Roster current = folder().readRoster();
+		this.runners.forEach((job, runner) -> {
+			runner.job().remember(current.values().getOrDefault(job, ""));
+			runner.job().notePause(current.paused().contains(job));
+		});
+		this.roster = current;
+		Roster.Candidate self = current.candidate(candidacy.token());
+		Map<Integer, Set<String>> differences = (self != null) ? this.lists.differences(self) : Map.of();
+		if (self != null && !differences.isEmpty()) {
+			folder().writeLists(candidacy, self.lease(), differences);
+		}
+	}
+
+	/** A job whose bean is gone stays until its turn has ended. */
+	private Set<String> ownJobs() {
+		return this.runners.entrySet()
+			.stream()
+			.filter((each) -> each.getValue().isDeclared() || each.getValue().job().isRunning())
+			.map(Map.Entry::getKey)
+			.collect(Collectors.toSet());
+	}
+
+	private void failed(RuntimeException cause) {
+		boolean permanent = !CallFailures.isTransient(cause)
+				&& requireNonNull(this.connection).role().candidacy() != null;
+		if (permanent && !this.rejected) {
+			this.rejected = true;
+			logger.warn("This instance cannot tell others which jobs of " + Text.quote(this.name)
+					+ " it has. Let it read and write the keys below " + Text.quote(folder().path()), cause);
+		}
+		else {
+			logger.debug("The jobs of " + Text.quote(this.name) + " cannot be updated", cause);
+		}
+		updateLater();
+	}
+
+	/** Retries even permanent errors, since an administrator may resolve their cause. */
+	private void updateLater() {
+		if (!this.retryPending.getAndSet(true)) {
+			folder().scheduler().timer().schedule(() -> {
+				this.retryPending.set(false);
+				update();
+			}, folder().scheduler().maxBackoff());
+		}
+	}
+
+	@Override
+	public void onEvents(List<KvEvent> events) {
+		for (KvEvent event : events) {
+			String job = folder().jobOfRecord(event.keyText());
+			JobRunner runner = (job != null) ? this.runners.get(job) : null;
+			if (job == null) {
+				listOrPauseChanged(event);
+			}
+			else if (runner != null) {
+				runner.job().remember(event.isDelete() ? "" : event.entry().text());
+				runner.check();
+			}
+		}
+	}
+
+	private void listOrPauseChanged(KvEvent event) {
+		String paused = folder().jobOfPause(event.keyText());
+		JobRunner runner = (paused != null) ? this.runners.get(paused) : null;
+		if (runner != null) {
+			runner.job().notePause(!event.isDelete());
+		}
+		this.used = true;
+		update();
+	}
+
+	/** An election without jobs may lack the permission, and should not keep asking. */
+	@Override
+	public void onFailed(RuntimeException cause) {
+		if (!this.runners.isEmpty()) {
+			updateLater();
+		}
+	}
+
+	void close() {
+		this.closed = true;
+		KvWatch current = this.watch;
+		if (current != null) {
+			current.close();
+		}
+		this.runners.values().forEach(JobRunner::cancelWakeUp);
+	}
+
+	private record Connection(LeaderRole role, JobFolder folder, Executor updates) {
+	}
+
+	/**
+	 * The right to run a job that was scheduled later. Its token is the place in the
+	 * job's queue, so that the tokens of a job's runners increase.
+	 */
+	private record Claim(KvOwnership candidacy, long token) implements KvOwnership {
+
+		@Override
+		public String name() {
+			return this.candidacy.name();
+		}
+
+		@Override
+		public boolean isHeld() {
+			return this.candidacy.isHeld();
+		}
+
+		@Override
+		public Compare condition() {
+			return this.candidacy.condition();
+		}
+
+		@Override
+		public void onLost(Runnable action) {
+			this.candidacy.onLost(action);
+		}
+
+		@Override
+		public void close() {
+			this.candidacy.close();
+		}
+
+	}
+
+}
