@@ -3,6 +3,7 @@ package dev.kvserver.browser;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
 import com.deque.html.axecore.playwright.AxeBuilder;
@@ -12,6 +13,8 @@ import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.console.internal.KvConsole;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.job.KvJob;
+import dev.kvserver.spring.boot.job.KvJobs;
 import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import dev.kvserver.spring.session.KvSessionRepository;
 import dev.kvserver.testing.Waiting;
@@ -116,6 +119,35 @@ class ApplicationTests {
 	}
 
 	@Test
+	void runsPausesAndResumesAJob() {
+		Mailer mailer = SHOP.getBean(Mailer.class);
+		KvClient client = SHOP.getBean(KvClient.class);
+		Locator job = this.tab.logIn("alice").show("application").row("mailer.remind");
+		expect(job).containsText("none");
+		this.tab.press(job, "Pause");
+		this.tab.agree("Pause");
+		expect(job).containsText("paused");
+		assertThat(SHOP.getBean(KvJobs.class).list()).filteredOn(KvJob::paused)
+			.extracting(KvJob::name)
+			.containsExactly("mailer.remind");
+		this.tab.press(job, "Run");
+		this.tab.agree("Run");
+		expect(job).containsText("succeeded");
+		assertThat(mailer.reminders()).isOne();
+		assertThat(new AxeBuilder(this.tab.page).analyze().getViolations()).isEmpty();
+		this.tab.press(job, "Resume");
+		this.tab.agree("Resume");
+		expect(job).not().containsText("paused");
+
+		client.put("elected/shop/1", "an older release");
+		this.tab.press(job, "Pause");
+		this.tab.press(this.tab.dialog(), "Pause");
+		expect(this.tab.dialog()).containsText("would ignore the pause");
+		client.delete("elected/shop/1");
+		assertThat(SHOP.getBean(KvJobs.class).list()).noneMatch(KvJob::paused);
+	}
+
+	@Test
 	void overviewShowsTheBudgetOfSessions() {
 		Locator budget = this.tab.logIn("alice").find(".budgets [aria-label=Sessions]");
 		expect(budget.locator("a")).containsText("eu/logins/");
@@ -210,6 +242,18 @@ class ApplicationTests {
 	}
 
 	static class Mailer {
+
+		private final AtomicInteger reminders = new AtomicInteger();
+
+		int reminders() {
+			return this.reminders.get();
+		}
+
+		@KvLeaderOnly
+		@Scheduled(fixedRateString = "1d", initialDelayString = "1d")
+		void remind() {
+			this.reminders.incrementAndGet();
+		}
 
 		@KvLeaderOnly
 		@Scheduled(fixedRateString = "1d")

@@ -1,8 +1,7 @@
-/* The caches, sessions and jobs of applications. Their keys are described in docs/reference/key-layout.md. */
+/* The caches and sessions of applications. Their keys are described in docs/reference/key-layout.md. */
 import { call } from '../core/api.js';
 import { fromText } from '../core/bytes.js';
 import { session } from '../core/session.js';
-import { readPrefix } from './keys.js';
 import { mayRead, mayWrite, ofKey, ofPrefix, toRequest } from './ranges.js';
 
 /**
@@ -40,48 +39,13 @@ export async function readSessions({ prefix, start }, signal) {
 	return { rows, next };
 }
 
-/**
- * Returns the records of scheduled jobs.
- * @param {PageRequest} request
- * @param {AbortSignal} [signal]
- */
-export async function readJobs({ prefix }, signal) {
-	const own = featuresOf('jobs').map((feature) => feature.prefix ?? '');
-	const rows = [];
-	for (const folder of new Set(prefix ? [prefix] : [...own, defaultPrefix('leaders/%jobs')])) {
-		const records = await readPrefix(folder, undefined, signal);
-		rows.push(...records.map(({ key, value }) => jobOf(key, value)));
-	}
-	return { rows };
-}
-
-/**
- * The outcome is empty if the value is neither a record nor a request for a turn.
- * @param {Bytes} key
- * @param {Bytes} value
- */
-function jobOf(key, value) {
-	const [name, role = ''] = key.split('/').reverse().map(unescaped);
-	const [, text = '', instance = ''] = /^(.*?) instance=([^]*)$/.exec(value) ?? [];
-	const fields = Object.fromEntries(text.split(' ').map((field) => field.split('=')));
-	return {
-		key,
-		role,
-		name,
-		instance,
-		outcome: value.trim().toLowerCase() === 'run' ? 'requested' : fields.outcome ?? '',
-		turn: Date.parse(fields.turn),
-		lastSuccess: Date.parse(fields['last-success']),
-	};
-}
-
 /** @param {string} kind */
-function featuresOf(kind) {
+export function featuresOf(kind) {
 	return (session.current.application?.features ?? []).filter((feature) => feature.kind === kind);
 }
 
 /** @param {string} kind */
-function defaultPrefix(kind) {
+export function defaultPrefix(kind) {
 	return fromText(`${session.current.application?.namespace ?? ''}${kind}/`);
 }
 

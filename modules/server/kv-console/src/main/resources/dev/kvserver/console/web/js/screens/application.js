@@ -4,27 +4,27 @@
  */
 import { html, nothing } from 'lit';
 import { printableName } from '../core/bytes.js';
-import { integer, size, time } from '../core/format.js';
+import { integer, size } from '../core/format.js';
 import { go, link } from '../core/route.js';
 import { session } from '../core/session.js';
 import * as data from '../data/application.js';
+import { readJobs } from '../data/jobs.js';
 import { Screen } from '../ui/component.js';
 import { confirm } from '../ui/dialog.js';
 import {
-	ACTIONS, badge, button, bytesField, card, heading, keyText, nothingFound, numeric, pager, table,
+	ACTIONS, button, bytesField, card, heading, keyText, nothingFound, numeric, pager, table,
 } from '../ui/parts.js';
 import { EACH_REVISION, Query } from '../ui/query.js';
+import { jobTable } from './jobs.js';
 
 /** The application can begin to use a cache without a write. */
 const VERSION = () => EACH_REVISION() + JSON.stringify(session.overview.application);
-
-const TONES = new Map([['running', 'info'], ['succeeded', 'good'], ['failed', 'bad'], ['unfinished', 'bad']]);
 
 class Application extends Screen {
 	#lists = {
 		caches: this.#query('caches', data.readCaches),
 		sessions: this.#query('sessions', data.readSessions),
-		jobs: this.#query('jobs', data.readJobs),
+		jobs: this.#query('jobs', readJobs),
 	};
 
 	#query(list, read) {
@@ -90,21 +90,6 @@ function sessionTable({ rows }) {
 	return rows.length > 0
 		? table(['Keys', numeric('Sessions'), numeric('Size')], rows.map(row))
 		: nothingFound('No sessions', html`They come from <code>kv-spring-session</code>.`);
-}
-
-function jobTable({ rows }) {
-	const when = (millis) => (Number.isNaN(millis) ? '' : time(millis));
-	const row = (job) => [
-		html`<a class="key" href=${link('keys', { key: job.key })}>${keyText(job.name)}</a>`,
-		keyText(job.role),
-		when(job.turn),
-		badge(TONES.get(job.outcome) ?? '', keyText(job.outcome || 'unreadable')),
-		html`<span class="key">${keyText(job.instance)}</span>`,
-		when(job.lastSuccess),
-	];
-	return rows.length > 0
-		? table(['Name', 'Role', 'Last turn', 'Outcome', 'Instance', 'Last success'], rows.map(row))
-		: nothingFound('No jobs', html`They are methods with <code>@KvLeaderOnly</code> and <code>@Scheduled</code>.`);
 }
 
 function clear(cache) {
