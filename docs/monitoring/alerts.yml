@@ -361,6 +361,23 @@ groups:
           summary: A turn of {{ $labels.name }} in {{ $labels.job }} did not finish, and none has succeeded since.
           description: Its instance died or lost the leadership. Check what the job has done, and run it again.
 
+      - alert: KvJobOverdue
+        expr: max by (job, role, name) (kv_job_overdue_seconds) > 600
+        labels:
+          severity: warning
+        annotations:
+          summary: A turn of {{ $labels.name }} in {{ $labels.job }} is {{ $value | humanizeDuration }} late.
+          description: The previous turn still runs, the scheduler has no free thread, or the record cannot be written.
+
+      - alert: KvJobPaused
+        expr: max by (job, role, name) (kv_job_paused) == 1
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: The job {{ $labels.name }} in {{ $labels.job }} has been paused for an hour.
+          description: Resume it in the console, or silence this alert.
+
   - name: kv-server-budgets
     rules:
       - alert: KvLoginsEvicted

@@ -575,6 +575,20 @@ tests:
         exp_samples:
           - { labels: '{alertname="KvJobUnfinished", job="bad", name="a"}', value: 1 }
 
+  - name: a job is overdue, or stays paused
+    interval: 1m
+    input_series:
+      - { series: 'kv_job_overdue_seconds{job="bad", name="a"}', values: '0+60x70' }
+      - { series: 'kv_job_overdue_seconds{job="late", name="a"}', values: '0x65 60+60x4' }
+      - { series: 'kv_job_paused{job="bad", name="b"}', values: '1x70' }
+      - { series: 'kv_job_paused{job="brief", name="b"}', values: '0x40 1x29' }
+    promql_expr_test:
+      - expr: count by (alertname, job, name) (ALERTS{alertstate="firing"})
+        eval_time: 70m
+        exp_samples:
+          - { labels: '{alertname="KvJobOverdue", job="bad", name="a"}', value: 1 }
+          - { labels: '{alertname="KvJobPaused", job="bad", name="b"}', value: 1 }
+
   - name: a lock is held for a long time
     interval: 1m
     input_series:

@@ -3,14 +3,20 @@ package dev.kvserver.sample.cluster;
 import java.util.List;
 import java.util.Map;
 
+import dev.kvserver.spring.boot.job.KvJob;
+import dev.kvserver.spring.boot.job.KvJobOutcome;
+import dev.kvserver.spring.boot.job.KvJobs;
 import dev.kvserver.spring.boot.server.KvClusterLeaderEvent;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
 import dev.kvserver.spring.boot.test.TestKv;
 import dev.kvserver.spring.config.internal.KvConfigWatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.webmvc.test.autoconfigure.AutoConfigureMockMvc;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.http.HttpStatus;
@@ -22,7 +28,8 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Leader election, services and configuration of the application. */
-@SpringBootTest(properties = "kv.leader.identity=blue")
+@SpringBootTest(properties = { "kv.leader.identity=blue", "management.endpoints.web.exposure.include=kvjobs",
+		"management.endpoint.kvjobs.access=unrestricted" })
 @AutoConfigureMockMvc
 @AutoConfigureTestKv
 @Tag("integration")
@@ -45,6 +52,23 @@ class CoordinationTests {
 			assertThat(this.kv).key("flags/old").doesNotExist();
 		});
 		assertThat(this.kv).key("flags/new").hasValue("on");
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void reportCountsTheFlags(@Autowired KvJobs jobs, CapturedOutput output) {
+		this.kv.putAll(Map.of("flags/old", "off", "flags/new", "on"));
+		assertThat(jobs.run("flagReport.write").join()).isEqualTo(KvJobOutcome.SUCCEEDED);
+		assertThat(output).contains("The application has 2 flags");
+	}
+
+	@Test
+	void operatorPausesAJobThroughTheActuator(@Autowired KvJobs jobs) {
+		assertThat(this.mvc.post()
+			.uri("/actuator/kvjobs/flagReport.write")
+			.contentType(MediaType.APPLICATION_JSON)
+			.content("{\"action\":\"pause\"}")).hasStatus(HttpStatus.NO_CONTENT);
+		assertThat(jobs.list()).filteredOn(KvJob::paused).extracting(KvJob::name).containsExactly("flagReport.write");
 	}
 
 	@Test

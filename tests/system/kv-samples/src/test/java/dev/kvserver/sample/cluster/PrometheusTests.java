@@ -112,7 +112,9 @@ class PrometheusTests {
 		start("--spring.main.sources=" + Nightly.class.getName(), "--kv.server.mode=standalone",
 				"--kv.server.store.data-dir=" + this.directory);
 		String scraped = this.members.getFirst().getBean(PrometheusMeterRegistry.class).scrape();
-		assertThat(METRIC.matcher(MonitoringFiles.alerts().getOrDefault("KvJobUnfinished", "")).results()).hasSize(2)
+		assertThat(METRIC.matcher(String.join(" ", MonitoringFiles.alerts().values())).results())
+			.filteredOn((name) -> name.group().startsWith(JOB))
+			.hasSize(4)
 			.allMatch((name) -> scraped.contains("\n" + name.group() + "{"));
 		assertThat(Promtool.complaints(scraped)).noneMatch((complaint) -> complaint.startsWith(JOB));
 	}
