@@ -11,6 +11,7 @@ import dev.kvserver.testing.ChildProcess;
 import dev.kvserver.testing.Postgres;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Processes that share a PostgreSQL, and whose leader is stopped or killed. */
+/** Processes that share a PostgreSQL, with ShedLock as the control. */
 class RolloutTests {
 
 	@AutoClose
@@ -34,6 +35,12 @@ class RolloutTests {
 		this.logs = logs;
 	}
 
+	@BeforeEach
+	void createTableOfShedLock() {
+		this.postgres.execute(this.database, "CREATE TABLE shedlock (name VARCHAR(64) PRIMARY KEY, "
+				+ "lock_until TIMESTAMP NOT NULL, locked_at TIMESTAMP NOT NULL, locked_by VARCHAR(255) NOT NULL)");
+	}
+
 	@AfterEach
 	void killInstances() {
 		this.instances.forEach(ChildProcess::close);
@@ -42,8 +49,6 @@ class RolloutTests {
 	@Test
 	@Timeout(450)
 	void eachTurnRunsOnceThroughThreeChangesOfTheLeader() throws IOException {
-		this.postgres.execute(this.database, "CREATE TABLE shedlock (name VARCHAR(64) PRIMARY KEY, "
-				+ "lock_until TIMESTAMP NOT NULL, locked_at TIMESTAMP NOT NULL, locked_by VARCHAR(255) NOT NULL)");
 		ChildProcess first = start("first");
 		first.awaitOutput("> report");
 		ChildProcess second = start("second");
@@ -75,6 +80,36 @@ class RolloutTests {
 		assertThat(lines("> export")).hasSize(1);
 	}
 
+	@Test
+	@Timeout(300)
+	void workerRunsTheJobsThatAnOlderWebInstanceHasOffAndAsksFor() throws IOException {
+		ChildProcess web = start(Depot.class, "web", "--invoices.cron=-", "--export.cron=-");
+		ChildProcess worker = start(Depot.class, "worker");
+		await("turns").atMost(Duration.ofMinutes(1))
+			.until(() -> lines("> invoices").size() >= 2 && lines("> control invoices").size() >= 2);
+		assertThat(web.output()).contains("is the leader").doesNotContain("invoices 2");
+
+		// ShedLock runs the job in the caller, and drops a call during that.
+		web.writeLine("control");
+		web.awaitOutput("> control export begins");
+		worker.writeLine("control");
+		worker.awaitOutput("> control returned");
+		web.writeLine("end");
+		web.awaitOutput("> control returned");
+		assertThat(lines("> control export")).containsExactly("> control export begins", "> control export ends");
+
+		web.writeLine("run");
+		worker.awaitOutput("> export begins");
+		worker.writeLine("run");
+		worker.awaitOutput("> requested");
+		worker.writeLine("end");
+		assertThat(web.awaitOutput("> outcome")).contains("> outcome SUCCEEDED");
+		worker.writeLine("end");
+		assertThat(worker.awaitOutput("> outcome")).contains("> outcome SUCCEEDED");
+		assertThat(lines("> export")).containsExactly("> export begins", "> export ends", "> export begins",
+				"> export ends");
+	}
+
 	/** Returns that cron time, in seconds since the epoch. */
 	private static long awaitSecondsBeforeCronTime(int seconds) {
 		long time = ((Instant.now().getEpochSecond() + seconds) / Office.CRON_SECONDS + 1) * Office.CRON_SECONDS;
@@ -90,7 +125,11 @@ class RolloutTests {
 	}
 
 	private ChildProcess start(String name, String... arguments) {
-		ChildProcess instance = ChildProcess.java(Office.class, "-Xmx256m", "-XX:TieredStopAtLevel=1")
+		return start(Office.class, name, arguments);
+	}
+
+	private ChildProcess start(Class<?> application, String name, String... arguments) {
+		ChildProcess instance = ChildProcess.java(application, "-Xmx256m", "-XX:TieredStopAtLevel=1")
 			.arguments("--spring.application.name=office",
 					"--spring.datasource.url=" + this.postgres.url(this.database),
 					"--spring.datasource.username=" + Postgres.USER,

@@ -74,4 +74,11 @@ class UpgradeTests {
 		}
 	}
 
+	@Test
+	void noTurnOfAJobRunsTwiceInAnUpgradeAndARollback() {
+		try (JobsUpgrade upgrade = new JobsUpgrade()) {
+			upgrade.run(this.classPath);
+		}
+	}
+
 }
