@@ -18,6 +18,8 @@
 		<maven.source.skip>true</maven.source.skip>
 		<spring-boot.run.jvmArguments>${jvm.permissions}</spring-boot.run.jvmArguments>
 		<spring-boot.build-image.skip>false</spring-boot.build-image.skip>
+		<!-- Machine code in an AOT cache would crash on a processor with fewer instructions (JDK-8388703). -->
+		<training.options>${jvm.permissions} -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching</training.options>
 	</properties>
 
 	<dependencies>
@@ -102,6 +104,8 @@
 						<env>
 							<BPE_DELIM_JAVA_TOOL_OPTIONS xml:space="preserve"> </BPE_DELIM_JAVA_TOOL_OPTIONS>
 							<BPE_APPEND_JAVA_TOOL_OPTIONS>${jvm.permissions}</BPE_APPEND_JAVA_TOOL_OPTIONS>
+							<BP_JVM_AOTCACHE_ENABLED>true</BP_JVM_AOTCACHE_ENABLED>
+							<TRAINING_RUN_JAVA_TOOL_OPTIONS>${training.options}</TRAINING_RUN_JAVA_TOOL_OPTIONS>
 						</env>
 					</image>
 				</configuration>
@@ -145,7 +149,7 @@
 
 	<profiles>
 		<profile>
-			<!-- Prepares the context and an archive of classes at build time: cd target/app && java @start -->
+			<!-- Prepares the context and an AOT cache at build time: cd target/app && java @start -->
 			<id>aot</id>
 			<activation>
 				<property>
@@ -182,19 +186,21 @@
 								<configuration>
 									<target>
 										<property name="app" value="${project.build.directory}/app" />
+										<!-- Before 25.0.4, the JVM would run the old classes of an earlier cache (JDK-8377932). -->
+										<delete dir="${app}" />
 										<exec executable="java" dir="${project.build.directory}" failonerror="true">
 											<arg line="-Djarmode=tools -jar ${project.build.finalName}.jar" />
-											<arg line="extract --force --destination app" />
+											<arg line="extract --destination app" />
 										</exec>
 										<echo file="${app}/start">-Xmx512m -XX:TieredStopAtLevel=1 -Dspring.aot.enabled=true
 ${jvm.permissions}
 -XX:+UseG1GC -Xms64m -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0 -XX:G1HeapRegionSize=1m
 -XX:MinHeapFreeRatio=30 -XX:MaxHeapFreeRatio=40 -XX:G1PeriodicGCInterval=25000
 -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70 -XX:MaxGCPauseMillis=50
--XX:SharedArchiveFile=classes.jsa -jar ${project.build.finalName}.jar</echo>
+-XX:AOTCache=app.aot -jar ${project.build.finalName}.jar</echo>
 										<exec executable="java" dir="${app}" failonerror="true">
-											<arg line="-XX:TieredStopAtLevel=1 -XX:ArchiveClassesAtExit=classes.jsa -Xlog:cds=error -Dspring.aot.enabled=true" />
-											<arg line="${jvm.permissions} -Dspring.context.exit=onRefresh -jar ${project.build.finalName}.jar" />
+											<arg line="-Xmx512m -XX:+UseG1GC -XX:TieredStopAtLevel=1 -XX:AOTCacheOutput=app.aot -Xlog:aot=error -Dspring.aot.enabled=true" />
+											<arg line="${training.options} -Dspring.context.exit=onRefresh -jar ${project.build.finalName}.jar" />
 											<arg line="--server.port=0" />
 										</exec>
 									</target>

@@ -39,7 +39,7 @@ abstract class RestartableProcess implements ServerUnderTest {
 	final Matcher run(List<String> command, Pattern readyLine, Duration timeout) {
 		// The flags of another etcd in the environment must not be used.
 		this.process = ChildProcess.of(command)
-			.directory(directory())
+			.directory(workingDirectory())
 			.withoutVariables("ETCD_")
 			.withoutVariables("ETCDCTL_")
 			.timeout(timeout)
@@ -47,6 +47,10 @@ abstract class RestartableProcess implements ServerUnderTest {
 		Matcher ready = readyLine.matcher("");
 		this.process.readUntil((line) -> ready.reset(line).find());
 		return ready;
+	}
+
+	Path workingDirectory() {
+		return directory();
 	}
 
 	/** Returns the process that was started last. */

@@ -88,12 +88,22 @@ public final class SampleAppProcess extends RestartableProcess {
 			.orElseThrow());
 	}
 
-	/** The class archive of the profile "aot" halves the time of a start. */
+	/**
+	 * The AOT cache of the profile "aot" halves the time of a start. The JVM only uses it
+	 * in the directory of the training run, and with the same native access.
+	 */
 	private static List<String> classes() {
-		Path jar = jar();
-		Path archive = jar.resolveSibling("app").resolve("classes.jsa");
-		return (archive.toFile().lastModified() < jar.toFile().lastModified()) ? List.of("-jar", jar.toString()) : List
-			.of("-XX:SharedArchiveFile=" + archive, "-jar", archive.resolveSibling(jar.getFileName()).toString());
+		return hasCache() ? List.of("-XX:AOTCache=app.aot", "--enable-native-access=ALL-UNNAMED", "-jar",
+				jar().getFileName().toString()) : List.of("-jar", jar().toString());
+	}
+
+	@Override
+	Path workingDirectory() {
+		return hasCache() ? jar().resolveSibling("app") : directory();
+	}
+
+	private static boolean hasCache() {
+		return jar().resolveSibling("app/app.aot").toFile().lastModified() >= jar().toFile().lastModified();
 	}
 
 	private static Path jar() {

@@ -8,6 +8,7 @@ import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import dev.kvserver.spring.boot.internal.support.TrainingRun;
 import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
 import dev.kvserver.spring.boot.server.internal.ports.ServedAddress;
 import dev.kvserver.spring.boot.server.internal.ports.ServedAddresses;
@@ -63,7 +64,10 @@ public final class ExposedServices implements SmartInitializingSingleton {
 	private void prepare(ApplicationServer kind) {
 		PortOptions port = this.server.options().port();
 		kind.checkProtection(this.protection);
-		requireAddressOrLogin(kind);
+		// A training run has no users, and ends before the server opens its port.
+		if (!TrainingRun.isActive()) {
+			requireAddressOrLogin(kind);
+		}
 		kind.permitPings(port.keepalive());
 		if (port.maxRequestBytes() > kind.maxMessageSize().toBytes()) {
 			logger.warn("'kv.server.grpc.max-request-size' has no effect on " + kind.name()

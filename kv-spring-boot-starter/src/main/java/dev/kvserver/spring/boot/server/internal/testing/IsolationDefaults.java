@@ -15,6 +15,8 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.env.DefaultPropertiesPropertySource;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.aot.AbstractAotProcessor;
+import org.springframework.core.SpringProperties;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
@@ -61,6 +63,10 @@ public final class IsolationDefaults {
 			entry("kv.cluster.state", "new"), entry("kv.cluster.force-new-cluster", ""),
 			entry("kv.cluster.listen-addresses", ""), entry("kv.cluster.peer-urls", "http://localhost:2380"),
 			entry("kv.cluster.secret", ""), entry("kv.cluster.previous-secret", ""));
+
+	/** The server needs neither passwords nor key files. */
+	private static final Map<String, Object> WITHOUT_SECRETS = Map.of("kv.server.auth.enabled", "false",
+			"kv.server.auth.token", "simple", "kv.server.tls.enabled", "false", "kv.cluster.tls.enabled", "false");
 
 	/** Clients use the test's server and do not log in. */
 	private static final Map<String, Object> CLIENT = Map.of("kv.client.endpoints", "", "kv.client.username", "",
@@ -148,6 +154,10 @@ public final class IsolationDefaults {
 	static void addForTrainingRun(ConfigurableEnvironment environment) {
 		Map<String, Object> properties = new HashMap<>(PROPERTIES);
 		properties.keySet().removeIf((name) -> name.equals(ServerMode.PROPERTY) || name.startsWith("kv.client."));
+		// AOT processing would keep the results of the application's conditions on these.
+		if (!SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING)) {
+			properties.putAll(WITHOUT_SECRETS);
+		}
 		environment.getPropertySources().addFirst(new MapPropertySource(ISOLATION, properties));
 	}
 

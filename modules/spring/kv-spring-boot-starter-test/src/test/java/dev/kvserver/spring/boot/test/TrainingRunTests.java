@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.test;
 
 import java.nio.file.Path;
 
+import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
@@ -17,7 +18,6 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.SpringProperties;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatException;
 
 /** A training run leaves the application's data, ports, cluster and backups alone. */
 class TrainingRunTests {
@@ -79,11 +79,21 @@ class TrainingRunTests {
 	}
 
 	@Test
-	void declaredPasswordNeedsItsVariable() {
-		assertThatException()
-			.isThrownBy(() -> this.application.run("--kv.server.auth.enabled=true",
-					"--kv.server.auth.users.root.password=${PASSWORD_OF_THE_DEPLOYMENT}"))
-			.withStackTraceContaining("'kv.server.auth.users.root.password' has a placeholder without a value");
+	void securedServerNeedsNeitherPasswordsNorKeyFiles(@TempDir Path directory) {
+		String key = directory.resolve("key.pem").toUri().toString();
+		try (ConfigurableApplicationContext context = this.application.run("--spring.config.import=kv:",
+				"--kv.server.auth.enabled=true", "--kv.server.auth.users.root.password=${PASSWORD_OF_THE_DEPLOYMENT}",
+				"--kv.server.auth.token=jwt,sign-method=RS256,priv-key=" + directory.resolve("jwt.pem"),
+				"--spring.ssl.bundle.pem.kv.keystore.certificate=" + key,
+				"--spring.ssl.bundle.pem.kv.keystore.private-key=" + key, "--kv.server.tls.bundle=kv",
+				"--kv.server.tls.client-auth=require", "--kv.cluster.tls.bundle=kv",
+				"--kv.encryption.secret=${SECRET_OF_THE_DEPLOYMENT}",
+				"--kv.server.grpc.expose-on-application-server=true", "--spring.grpc.server.port=0",
+				"--spring.grpc.server.address=127.0.0.1")) {
+			assertThat(context.getBean(KvServer.class).options().port().tls()).isNull();
+			assertThat(context.getBean(KvClient.class).put("a", "1")).isPositive();
+		}
+		assertThat(directory).isEmptyDirectory();
 	}
 
 	@EnableAutoConfiguration
