@@ -2,7 +2,7 @@ package dev.kvserver.spring.boot.server.autoconfigure;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.shared.extension.KvLoginLimit;
-import dev.kvserver.spring.boot.internal.support.ConditionalOnKvProperty;
+import dev.kvserver.spring.boot.internal.settings.ConditionalOnKvProperty;
 import dev.kvserver.spring.boot.server.internal.grpc.ApplicationServer;
 import dev.kvserver.spring.boot.server.internal.grpc.BuiltInInterceptors;
 import dev.kvserver.spring.boot.server.internal.grpc.DevhGrpcServer;

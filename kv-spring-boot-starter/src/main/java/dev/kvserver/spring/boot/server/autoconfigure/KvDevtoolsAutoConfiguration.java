@@ -8,7 +8,7 @@ import org.springframework.boot.devtools.restart.Restarter;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 
-import dev.kvserver.spring.boot.internal.support.ConditionalOnKvProperty;
+import dev.kvserver.spring.boot.internal.settings.ConditionalOnKvProperty;
 import dev.kvserver.spring.boot.server.KvServerFactory;
 import dev.kvserver.spring.boot.server.internal.lifecycle.RestartServerFactory;
 import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;

@@ -1,7 +1,7 @@
 package dev.kvserver.spring.boot.server.autoconfigure;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.spring.boot.internal.support.ConditionalOnKvProperty;
+import dev.kvserver.spring.boot.internal.settings.ConditionalOnKvProperty;
 import dev.kvserver.spring.boot.server.KvGrpcServices;
 import dev.kvserver.spring.boot.server.internal.grpc.EtcdServices;
 import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;

@@ -1,6 +1,6 @@
 package dev.kvserver.spring.boot.server.autoconfigure;
 
-import dev.kvserver.spring.boot.internal.support.ConditionalOnKvProperty;
+import dev.kvserver.spring.boot.internal.settings.ConditionalOnKvProperty;
 import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
 
 /** Matches if the server accepts connections, on a port or in process. */

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.AuthOptions;
-import dev.kvserver.spring.boot.internal.support.OptionsMapper;
-import dev.kvserver.spring.boot.internal.support.PathProperty;
+import dev.kvserver.spring.boot.internal.settings.OptionsMapper;
+import dev.kvserver.spring.boot.internal.settings.PathProperty;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.convert.DurationUnit;
 

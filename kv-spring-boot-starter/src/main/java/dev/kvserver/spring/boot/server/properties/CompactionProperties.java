@@ -2,8 +2,8 @@ package dev.kvserver.spring.boot.server.properties;
 
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.spring.boot.internal.support.KvBindHandler;
-import dev.kvserver.spring.boot.internal.support.OptionsMapper;
+import dev.kvserver.spring.boot.internal.settings.KvBindHandler;
+import dev.kvserver.spring.boot.internal.settings.OptionsMapper;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 

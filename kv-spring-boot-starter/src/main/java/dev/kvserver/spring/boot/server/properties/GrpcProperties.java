@@ -9,7 +9,7 @@ import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.PortTransport;
-import dev.kvserver.spring.boot.internal.support.OptionsMapper;
+import dev.kvserver.spring.boot.internal.settings.OptionsMapper;
 
 import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.unit.DataSize;

@@ -8,7 +8,7 @@ import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MetricsLevel;
 import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.spring.boot.internal.support.OptionsMapper;
+import dev.kvserver.spring.boot.internal.settings.OptionsMapper;
 
 /**
  * HTTP/1 properties of the embedded server.

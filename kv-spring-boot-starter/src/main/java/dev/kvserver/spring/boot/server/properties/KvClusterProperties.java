@@ -8,8 +8,8 @@ import java.util.Map;
 
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortAddress;
+import dev.kvserver.spring.boot.internal.settings.OptionsMapper;
 import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
-import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;

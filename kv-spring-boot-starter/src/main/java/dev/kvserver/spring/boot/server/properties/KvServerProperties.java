@@ -6,8 +6,8 @@ import java.time.temporal.ChronoUnit;
 import dev.kvserver.server.options.FailurePolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.spring.boot.internal.settings.OptionsMapper;
 import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
-import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;

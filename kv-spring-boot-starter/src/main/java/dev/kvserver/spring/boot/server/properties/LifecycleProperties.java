@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.spring.boot.internal.support.OptionsMapper;
+import dev.kvserver.spring.boot.internal.settings.OptionsMapper;
 import org.springframework.boot.convert.DurationUnit;
 
 /**

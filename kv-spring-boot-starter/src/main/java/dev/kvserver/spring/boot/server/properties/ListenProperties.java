@@ -7,7 +7,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.spring.boot.internal.support.OptionsMapper;
+import dev.kvserver.spring.boot.internal.settings.OptionsMapper;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -8,7 +8,7 @@ import dev.kvserver.server.internal.shared.flags.FlagException;
 import dev.kvserver.server.internal.shared.options.PortAddresses;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
-import dev.kvserver.spring.boot.internal.support.OptionsMapper;
+import dev.kvserver.spring.boot.internal.settings.OptionsMapper;
 import org.springframework.util.Assert;
 
 /**

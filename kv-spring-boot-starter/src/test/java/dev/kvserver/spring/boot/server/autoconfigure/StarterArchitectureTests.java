@@ -58,7 +58,7 @@ class StarterArchitectureTests {
 			.resideOutsideOfPackages("..autoconfigure..", "..internal..")
 			.should()
 			.dependOnClassesThat(resideInAPackage("dev.kvserver.spring..internal..")
-				.and(resideOutsideOfPackages("..internal.support")))
+				.and(resideOutsideOfPackages("..internal.settings", "..internal.support")))
 			.check(CLASSES);
 	}
 

@@ -13,7 +13,7 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.StoreOptions;
-import dev.kvserver.spring.boot.internal.support.PathProperty;
+import dev.kvserver.spring.boot.internal.settings.PathProperty;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;

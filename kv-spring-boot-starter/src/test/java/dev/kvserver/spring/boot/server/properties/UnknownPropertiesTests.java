@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.TreeSet;
 
 import dev.kvserver.spring.boot.autoconfigure.KvPropertiesAutoConfiguration;
-import dev.kvserver.spring.boot.internal.support.KnownProperties;
-import dev.kvserver.spring.boot.internal.support.UnknownPropertyException;
+import dev.kvserver.spring.boot.internal.settings.KnownProperties;
+import dev.kvserver.spring.boot.internal.settings.UnknownPropertyException;
 import dev.kvserver.spring.boot.server.autoconfigure.MetadataJson;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

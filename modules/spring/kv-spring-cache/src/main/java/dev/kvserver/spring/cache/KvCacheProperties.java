@@ -5,7 +5,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-import dev.kvserver.spring.boot.internal.support.KnownProperties;
+import dev.kvserver.spring.boot.internal.settings.KnownProperties;
 import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
 

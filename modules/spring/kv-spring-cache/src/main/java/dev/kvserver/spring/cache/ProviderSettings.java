@@ -15,7 +15,7 @@ import com.github.benmanes.caffeine.cache.LoadingCache;
 import com.github.benmanes.caffeine.cache.Policy;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.spring.boot.internal.support.KvBindHandler;
+import dev.kvserver.spring.boot.internal.settings.KvBindHandler;
 import dev.kvserver.spring.cache.KvCacheProperties.Settings;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizer;

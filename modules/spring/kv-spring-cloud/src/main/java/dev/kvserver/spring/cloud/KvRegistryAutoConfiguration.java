@@ -8,8 +8,8 @@ import dev.kvserver.spring.boot.autoconfigure.KvServiceAutoConfiguration;
 import dev.kvserver.spring.boot.internal.discovery.ApplicationRegistration;
 import dev.kvserver.spring.boot.internal.discovery.KvRegistrar;
 import dev.kvserver.spring.boot.internal.discovery.LocalInstances;
+import dev.kvserver.spring.boot.internal.settings.ConditionalOnKvProperty;
 import dev.kvserver.spring.boot.internal.sharing.ConditionalOnMissingOrWrappingBean;
-import dev.kvserver.spring.boot.internal.support.ConditionalOnKvProperty;
 import dev.kvserver.spring.boot.properties.KvRegistrationProperties;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;

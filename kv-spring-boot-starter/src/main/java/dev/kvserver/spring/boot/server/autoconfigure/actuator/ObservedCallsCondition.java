@@ -1,6 +1,6 @@
 package dev.kvserver.spring.boot.server.autoconfigure.actuator;
 
-import dev.kvserver.spring.boot.internal.support.ConditionalOnKvProperty;
+import dev.kvserver.spring.boot.internal.settings.ConditionalOnKvProperty;
 import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 

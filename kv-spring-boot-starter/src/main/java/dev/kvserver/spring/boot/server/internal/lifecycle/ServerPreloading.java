@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.server.internal.access.ServerInternals;
-import dev.kvserver.spring.boot.internal.support.KvBindHandler;
-import dev.kvserver.spring.boot.internal.support.ServerMode;
+import dev.kvserver.spring.boot.internal.settings.KvBindHandler;
+import dev.kvserver.spring.boot.internal.settings.ServerMode;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;

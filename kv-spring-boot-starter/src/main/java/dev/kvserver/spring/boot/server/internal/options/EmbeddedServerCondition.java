@@ -1,6 +1,6 @@
 package dev.kvserver.spring.boot.server.internal.options;
 
-import dev.kvserver.spring.boot.internal.support.ServerMode;
+import dev.kvserver.spring.boot.internal.settings.ServerMode;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.context.annotation.ConditionContext;

@@ -17,7 +17,7 @@ import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.server.tls.TlsSource;
-import dev.kvserver.spring.boot.internal.support.PathProperty;
+import dev.kvserver.spring.boot.internal.settings.PathProperty;
 import dev.kvserver.spring.boot.server.properties.PeerTlsProperties;
 import dev.kvserver.spring.boot.server.properties.TlsProperties;
 import org.jspecify.annotations.Nullable;

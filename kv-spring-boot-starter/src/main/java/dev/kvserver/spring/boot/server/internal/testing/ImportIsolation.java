@@ -1,6 +1,6 @@
 package dev.kvserver.spring.boot.server.internal.testing;
 
-import dev.kvserver.spring.boot.internal.support.ServerMode;
+import dev.kvserver.spring.boot.internal.settings.ServerMode;
 import dev.kvserver.spring.boot.internal.support.TrainingRun;
 import org.springframework.boot.EnvironmentPostProcessor;
 import org.springframework.boot.SpringApplication;

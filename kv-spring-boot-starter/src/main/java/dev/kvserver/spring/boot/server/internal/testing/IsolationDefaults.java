@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.UUID;
 
 import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.spring.boot.internal.settings.KvBindHandler;
+import dev.kvserver.spring.boot.internal.settings.ServerMode;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
-import dev.kvserver.spring.boot.internal.support.KvBindHandler;
-import dev.kvserver.spring.boot.internal.support.ServerMode;
 import dev.kvserver.spring.boot.server.properties.StoreProperties;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.context.properties.bind.Bindable;

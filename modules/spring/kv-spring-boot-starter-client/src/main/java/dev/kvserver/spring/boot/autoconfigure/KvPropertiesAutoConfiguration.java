@@ -9,8 +9,8 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 
-import dev.kvserver.spring.boot.internal.support.KvBindHandler;
-import dev.kvserver.spring.boot.internal.support.UnknownPropertyCheck;
+import dev.kvserver.spring.boot.internal.settings.KvBindHandler;
+import dev.kvserver.spring.boot.internal.settings.UnknownPropertyCheck;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} that checks the names and the values

@@ -14,7 +14,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.ClassUtils;
 
 import dev.kvserver.client.naming.KvServices;
-import dev.kvserver.spring.boot.internal.support.KvBindHandler;
+import dev.kvserver.spring.boot.internal.settings.KvBindHandler;
 
 import static java.util.Objects.requireNonNull;
 

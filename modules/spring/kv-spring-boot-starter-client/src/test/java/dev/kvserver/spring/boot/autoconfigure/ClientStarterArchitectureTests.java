@@ -50,7 +50,7 @@ class ClientStarterArchitectureTests {
 			.resideOutsideOfPackages("..autoconfigure", "..internal..")
 			.should()
 			.dependOnClassesThat(resideInAPackage("dev.kvserver.spring..internal..")
-				.and(resideOutsideOfPackages("..internal.support")))
+				.and(resideOutsideOfPackages("..internal.settings", "..internal.support")))
 			.check(CLASSES);
 	}
 

@@ -10,7 +10,7 @@ import dev.kvserver.server.options.DeclaredUser;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
-import dev.kvserver.spring.boot.internal.support.KvBindHandler;
+import dev.kvserver.spring.boot.internal.settings.KvBindHandler;
 import dev.kvserver.spring.boot.server.internal.testing.IsolationDefaults;
 import dev.kvserver.spring.boot.server.properties.AuthProperties;
 import org.springframework.beans.factory.BeanFactory;

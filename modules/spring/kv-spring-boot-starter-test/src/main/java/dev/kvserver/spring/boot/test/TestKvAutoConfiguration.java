@@ -8,7 +8,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.spring.boot.connection.KvClientCustomizer;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
-import dev.kvserver.spring.boot.internal.support.KvBindHandler;
+import dev.kvserver.spring.boot.internal.settings.KvBindHandler;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-import dev.kvserver.spring.boot.internal.support.ServerMode;
+import dev.kvserver.spring.boot.internal.settings.ServerMode;
 import dev.kvserver.spring.boot.server.internal.testing.IsolationDefaults;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Namespace;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Replace;

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 import javax.tools.ToolProvider;
 
-import dev.kvserver.spring.boot.internal.support.AotPropertiesCheck;
+import dev.kvserver.spring.boot.internal.settings.AotPropertiesCheck;
 import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

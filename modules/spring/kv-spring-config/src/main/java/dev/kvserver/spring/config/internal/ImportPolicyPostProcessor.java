@@ -1,7 +1,7 @@
 package dev.kvserver.spring.config.internal;
 
 import dev.kvserver.spring.boot.internal.config.StorePropertySource;
-import dev.kvserver.spring.boot.internal.support.KvBindHandler;
+import dev.kvserver.spring.boot.internal.settings.KvBindHandler;
 import dev.kvserver.spring.config.KvConfigProperties;
 import org.apache.commons.logging.Log;
 

@@ -5,7 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-import dev.kvserver.spring.boot.internal.support.KvBindHandler;
+import dev.kvserver.spring.boot.internal.settings.KvBindHandler;
 import dev.kvserver.spring.config.KvConfigProperties;
 
 import org.springframework.boot.bootstrap.BootstrapRegistry.InstanceSupplier;

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.spring.boot.fixture.RemoteServer;
-import dev.kvserver.spring.boot.internal.support.UnknownPropertyCheck;
+import dev.kvserver.spring.boot.internal.settings.UnknownPropertyCheck;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 

@@ -15,8 +15,8 @@ import org.springframework.boot.ssl.SslBundle;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.internal.embedded.BootstrapServer;
 import dev.kvserver.spring.boot.internal.embedded.DefaultSecret;
+import dev.kvserver.spring.boot.internal.settings.ServerMode;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
-import dev.kvserver.spring.boot.internal.support.ServerMode;
 
 /**
  * Creates {@link KvConnectionDetails} for an etcd service of Docker Compose, unless the

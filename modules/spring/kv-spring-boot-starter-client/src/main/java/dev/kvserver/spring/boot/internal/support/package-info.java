@@ -1,4 +1,4 @@
-/** Internal: checks of properties, and other code that both starters use. */
+/** Internal: small parts that both starters use. */
 @NullMarked
 package dev.kvserver.spring.boot.internal.support;
 

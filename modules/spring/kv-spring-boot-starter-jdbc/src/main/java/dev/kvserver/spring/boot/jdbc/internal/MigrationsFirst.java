@@ -2,7 +2,7 @@ package dev.kvserver.spring.boot.jdbc.internal;
 
 import java.util.Set;
 
-import dev.kvserver.spring.boot.internal.support.KvBindHandler;
+import dev.kvserver.spring.boot.internal.settings.KvBindHandler;
 import dev.kvserver.spring.boot.server.internal.lifecycle.ManagedServer;
 import dev.kvserver.spring.boot.server.properties.StoreProperties.StoreType;
 

@@ -5,7 +5,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.jdbc.JdbcDatabase;
-import dev.kvserver.spring.boot.internal.support.OptionsMapper;
+import dev.kvserver.spring.boot.internal.settings.OptionsMapper;
 import dev.kvserver.spring.boot.server.properties.JdbcStoreProperties;
 import dev.kvserver.spring.boot.server.properties.JdbcStoreProperties.InitializeSchema;
 

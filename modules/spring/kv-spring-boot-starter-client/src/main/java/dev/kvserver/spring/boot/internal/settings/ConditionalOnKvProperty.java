@@ -1,4 +1,4 @@
-package dev.kvserver.spring.boot.internal.support;
+package dev.kvserver.spring.boot.internal.settings;
 
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;

@@ -1,4 +1,4 @@
-package dev.kvserver.spring.boot.internal.support;
+package dev.kvserver.spring.boot.internal.settings;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -6,6 +6,7 @@ import java.util.Map;
 import javax.lang.model.element.Modifier;
 
 import dev.kvserver.spring.boot.internal.embedded.BootstrapServer;
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import org.springframework.aot.generate.GeneratedMethod;
 import org.springframework.beans.factory.aot.BeanFactoryInitializationAotContribution;
 import org.springframework.beans.factory.aot.BeanFactoryInitializationAotProcessor;

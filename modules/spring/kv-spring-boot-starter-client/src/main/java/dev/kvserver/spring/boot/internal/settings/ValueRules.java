@@ -1,8 +1,9 @@
-package dev.kvserver.spring.boot.internal.support;
+package dev.kvserver.spring.boot.internal.settings;
 
 import java.util.regex.Pattern;
 
 import dev.kvserver.api.internal.SavedText;
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.source.ConfigurationProperty;

@@ -1,4 +1,4 @@
-package dev.kvserver.spring.boot.internal.support;
+package dev.kvserver.spring.boot.internal.settings;
 
 import java.beans.PropertyDescriptor;
 import java.util.ArrayList;
@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.BeanUtils;

@@ -1,8 +1,9 @@
-package dev.kvserver.spring.boot.internal.support;
+package dev.kvserver.spring.boot.internal.settings;
 
 import java.util.List;
 import java.util.stream.Collectors;
 
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.origin.Origin;

@@ -1,4 +1,4 @@
-package dev.kvserver.spring.boot.internal.support;
+package dev.kvserver.spring.boot.internal.settings;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import dev.kvserver.spring.boot.internal.embedded.BootstrapServer;
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package dev.kvserver.spring.boot.internal.support;
+package dev.kvserver.spring.boot.internal.settings;
 
 import static java.util.Objects.requireNonNullElse;
 
@@ -10,6 +10,9 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
+import dev.kvserver.spring.boot.internal.support.TrainingRun;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.BeanUtils;

@@ -1,6 +1,8 @@
-package dev.kvserver.spring.boot.internal.support;
+package dev.kvserver.spring.boot.internal.settings;
 
 import java.util.Locale;
+
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;

@@ -1,0 +1,10 @@
+/**
+ * Internal: reads and checks the {@code kv} properties, for both starters.
+ * <p>
+ * {@code UnknownPropertyCheck} checks their names. {@code KvBindHandler} takes part in
+ * each binding, and applies the {@code ValueRules} to their values.
+ */
+@NullMarked
+package dev.kvserver.spring.boot.internal.settings;
+
+import org.jspecify.annotations.NullMarked;
