@@ -9,12 +9,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.IntPredicate;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.internal.Text;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.AnnotationIntrospector;
 import tools.jackson.databind.BeanDescription;
@@ -53,7 +56,10 @@ final class JsonMerge {
 
 	private final DeserializationConfig config;
 
-	/** For each class, the property for which each name or alias stands. */
+	/**
+	 * For each class, the property for which each name or alias stands. A name that the
+	 * class ignores on purpose stands for itself.
+	 */
 	private final Map<Class<?>, Map<String, String>> declaredNames = new ConcurrentHashMap<>();
 
 	JsonMerge(DeserializationConfig config) {
@@ -86,8 +92,9 @@ final class JsonMerge {
 			return stored;
 		}
 		if (stored instanceof Map<?, ?> old && before instanceof Map<?, ?> known && after instanceof Map<?, ?> next) {
-			return JsonTree.classOf(known).equals(JsonTree.classOf(next)) ? mergeObjects(old, known, next, place)
-					: after;
+			boolean replaced = !JsonTree.classOf(known).equals(JsonTree.classOf(next))
+					|| (!isMap(known) && id(old) != null && !Objects.equals(id(known), id(next)));
+			return replaced ? after : mergeObjects(old, known, next, place);
 		}
 		if (stored instanceof List<?> old && before instanceof List<?> known && after instanceof List<?> next) {
 			return next.isEmpty() ? after : mergeLists(inKnownOrder(old, known, place), known, next, place);
@@ -102,10 +109,8 @@ final class JsonMerge {
 		Map<Object, Object> merged = new LinkedHashMap<>();
 		after.forEach((name, value) -> {
 			Object storedName = storedNames.getOrDefault(name, name);
-			Object old = stored.get(storedName);
-			boolean replaced = id(old) != null && !Objects.equals(id(before.get(name)), id(value));
 			merged.put(isMap(before) ? storedName : name,
-					replaced ? value : merge(old, before.get(name), value, place.property(before, name)));
+					merge(stored.get(storedName), before.get(name), value, place.property(before, name)));
 		});
 		stored.forEach((name, value) -> {
 			Object known = knownNames.getOrDefault(name, name);
@@ -144,9 +149,11 @@ final class JsonMerge {
 		ClassIntrospector classes = this.config.classIntrospectorInstance();
 		AnnotationIntrospector annotations = this.config.getAnnotationIntrospector();
 		BeanDescription bean = classes.introspectForDeserialization(type, classes.introspectClassAnnotations(type));
+		Set<String> ignored = new HashSet<>(ignoredNames(bean));
 		Class<?> builder = annotations.findPOJOBuilder(this.config, bean.getClassInfo());
 		if (builder != null) {
 			bean = classes.introspectForDeserializationWithBuilder(this.config.constructType(builder), bean);
+			ignored.addAll(ignoredNames(bean));
 		}
 		Map<String, String> names = new HashMap<>();
 		for (BeanPropertyDefinition property : bean.findProperties()) {
@@ -166,22 +173,29 @@ final class JsonMerge {
 				aliases.forEach((alias) -> names.putIfAbsent(alias.getSimpleName(), property.getName()));
 			}
 		}
+		ignored.forEach((name) -> names.putIfAbsent(name, name));
 		return names;
+	}
+
+	private Set<String> ignoredNames(BeanDescription bean) {
+		JsonIgnoreProperties.Value ignored = this.config.getDefaultPropertyIgnorals(bean.getBeanClass(),
+				bean.getClassInfo());
+		return (ignored != null) ? ignored.getIgnored() : Set.of();
 	}
 
 	private Object mergeLists(List<?> stored, List<?> before, List<?> after, Place place) {
 		// An id that was never stored is only the default of a new property.
 		boolean hasIds = stored.stream().anyMatch((element) -> id(element) != null);
 		ListPairing pairing = new ListPairing(before, after, (element) -> hasIds ? id(element) : null);
-		IntPredicate hasUnknown = (index) -> hasUnknown(stored.get(index), before.get(index), place.element());
-		if (pairing.editedOrReplaced().anyMatch(hasUnknown)) {
-			throw refusal("whether the update changes or replaces that element. Remove and add in separate updates");
-		}
+		Function<Integer, Stream<Unknown>> unknown = (index) -> unknown(stored.get(index), before.get(index),
+				place.element());
+		refuseAny(pairing.editedOrRemoved().boxed().flatMap(unknown),
+				"whether the update changes or replaces that element", "remove and add in separate updates");
 		for (List<Integer> equal : indexes(before).boxed().collect(Collectors.groupingBy(before::get)).values()) {
 			if (equal.stream().map(pairing::isKept).distinct().count() > 1
-					&& equal.stream().map(stored::get).distinct().count() > 1
-					&& equal.stream().anyMatch(hasUnknown::test)) {
-				throw refusal("which of several equal elements the update removes. Remove all of them");
+					&& equal.stream().map(stored::get).distinct().count() > 1) {
+				refuseAny(equal.stream().flatMap(unknown), "which of several equal elements the update removes",
+						"remove all of them");
 			}
 		}
 		return indexes(after).mapToObj((index) -> {
@@ -215,8 +229,10 @@ final class JsonMerge {
 		Set<Object> unplaced = new HashSet<>(stored);
 		ordered.forEach(unplaced::remove);
 		for (Object element : unplaced) {
-			if (!before.isEmpty() && before.stream().allMatch((other) -> hasUnknown(element, other, place.element()))) {
-				throw refusal("which element the class has made of it. Keep all stored elements when you read them");
+			if (!before.isEmpty() && before.stream()
+				.allMatch((other) -> unknown(element, other, place.element()).findAny().isPresent())) {
+				refuseAny(unknown(element, before.getFirst(), place.element()),
+						"which element the class has made of it", "keep all stored elements when you read them");
 			}
 		}
 		return ordered;
@@ -234,26 +250,35 @@ final class JsonMerge {
 	}
 
 	/** An empty property does not count, since it holds nothing that could be lost. */
-	private boolean hasUnknown(Object stored, @Nullable Object known, Place place) {
+	private Stream<Unknown> unknown(Object stored, @Nullable Object known, Place place) {
 		if (stored instanceof Map<?, ?> old && known instanceof Map<?, ?> object) {
 			Map<Object, Object> names = knownNames(old, object, place);
-			return old.entrySet().stream().anyMatch((entry) -> {
+			return old.entrySet().stream().flatMap((entry) -> {
 				Object name = names.get(entry.getKey());
-				return (name != null) ? hasUnknown(entry.getValue(), object.get(name), place.property(object, name))
-						: !JsonTree.NULL.equals(entry.getValue()) && !ObjectUtils.isEmpty(entry.getValue());
+				if (name != null) {
+					return unknown(entry.getValue(), object.get(name), place.property(object, name));
+				}
+				boolean empty = JsonTree.NULL.equals(entry.getValue()) || ObjectUtils.isEmpty(entry.getValue());
+				return empty ? Stream.empty()
+						: Stream.of(new Unknown(entry.getKey().toString(), JsonTree.classOf(object)));
 			});
 		}
 		if (stored instanceof List<?> old && known instanceof List<?> list) {
 			List<?> ordered = inKnownOrder(old, list, place);
-			return indexes(list).anyMatch((index) -> hasUnknown(ordered.get(index), list.get(index), place.element()));
+			return indexes(list).boxed()
+				.flatMap((index) -> unknown(ordered.get(index), list.get(index), place.element()));
 		}
-		return false;
+		return Stream.empty();
 	}
 
-	private static IllegalArgumentException refusal(String doubtAndRemedy) {
-		String message = "An element of a list has stored properties that its class does not know, and it is "
-				+ "unclear " + doubtAndRemedy + ", store an 'id' in each element, or drop the properties with put";
-		return new IllegalArgumentException(message);
+	private static void refuseAny(Stream<Unknown> endangered, String doubt, String remedy) {
+		endangered.findFirst().ifPresent((property) -> {
+			throw new IllegalArgumentException("An element of a list has the stored property "
+					+ Text.quote(property.name()) + ", which " + property.owner().getName()
+					+ " does not know, and it is unclear " + doubt + ". If the property is obsolete, name it in "
+					+ "@JsonIgnoreProperties on that class. Otherwise, store an 'id' in each element, " + remedy
+					+ ", or drop the property with put");
+		});
 	}
 
 	private static IntStream indexes(List<?> list) {
@@ -288,6 +313,10 @@ final class JsonMerge {
 			case String text -> text.substring(0, Math.min(text.length(), MAX_OUTLINE_CHARS));
 			default -> json;
 		};
+	}
+
+	/** A stored property, and the class that does not know it. */
+	private record Unknown(String name, Class<?> owner) {
 	}
 
 	/** A place in the stored value, such as that of the elements of one list. */

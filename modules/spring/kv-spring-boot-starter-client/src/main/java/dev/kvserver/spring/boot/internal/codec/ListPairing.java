@@ -2,14 +2,13 @@ package dev.kvserver.spring.boot.internal.codec;
 
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Queue;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -30,11 +29,8 @@ final class ListPairing {
 
 	private final int[] origins;
 
-	/** The old indexes of the paired elements, and one beyond each end. */
-	private final NavigableSet<Integer> kept = new TreeSet<>();
-
-	/** The paired neighbors of the elements that are new. */
-	private final Set<Neighbors> insertions = new HashSet<>();
+	/** The old indexes of the paired elements. */
+	private final BitSet kept = new BitSet();
 
 	ListPairing(List<?> before, List<?> after, Function<Object, @Nullable Object> id) {
 		this.before = before;
@@ -48,18 +44,7 @@ final class ListPairing {
 			}
 		}
 		this.origins = pair(after);
-		this.kept.add(-1);
-		int left = -1;
-		for (int index = 0; index <= after.size(); index++) {
-			int origin = (index < after.size()) ? this.origins[index] : before.size();
-			if (origin >= 0) {
-				if (index > 0 && this.origins[index - 1] < 0) {
-					this.insertions.add(new Neighbors(left, origin));
-				}
-				this.kept.add(origin);
-				left = origin;
-			}
-		}
+		IntStream.of(this.origins).filter((origin) -> origin >= 0).forEach(this.kept::set);
 	}
 
 	/**
@@ -102,23 +87,20 @@ final class ListPairing {
 
 	/** Whether the element at an old index is in the changed list. */
 	boolean isKept(int index) {
-		return this.kept.contains(index);
+		return this.kept.get(index);
 	}
 
 	/**
 	 * Returns the old indexes of the elements that may have been either edited or
-	 * replaced: they have no id, and a new element stands between the same neighbors.
+	 * removed: they have no id and were not found again, and the list has a new element.
 	 */
-	IntStream editedOrReplaced() {
+	IntStream editedOrRemoved() {
+		boolean gained = this.kept.cardinality() < this.origins.length;
 		return IntStream.range(0, this.before.size())
-			.filter((index) -> !isKept(index) && !(identity(this.before.get(index)) instanceof Id) && this.insertions
-				.contains(new Neighbors(this.kept.headSet(index).last(), this.kept.tailSet(index).first())));
+			.filter((index) -> gained && !isKept(index) && !(identity(this.before.get(index)) instanceof Id));
 	}
 
 	private record Id(Object value) {
-	}
-
-	private record Neighbors(int left, int right) {
 	}
 
 }

@@ -41,7 +41,7 @@ class RandomUpdateTests {
 	private final KvCodec<Agenda> codec = (KvCodec<Agenda>) JsonCodec.codecs(JsonMapper::shared, List.of())
 		.apply(Agenda.class);
 
-	/** The unknown property of each element that has one. */
+	/** The unknown property of each element that has one, also after an edit. */
 	private final Map<Item, Integer> tokens = new HashMap<>();
 
 	/** Whether the update may have edited or replaced an element without an id. */
@@ -142,23 +142,25 @@ class RandomUpdateTests {
 		List<Item> items = new ArrayList<>(before);
 		boolean added = false;
 		boolean removed = false;
-		for (int steps = this.random.nextInt(3); steps > 0; steps--) {
+		for (int steps = this.random.nextInt(4); steps > 0; steps--) {
 			int index = this.random.nextInt(Math.max(1, items.size()));
-			switch (items.isEmpty() ? 0 : this.random.nextInt(4)) {
+			switch (items.isEmpty() ? 0 : this.random.nextInt(5)) {
 				case 0 -> {
 					items.add(this.random.nextInt(items.size() + 1), item());
 					added = true;
 				}
 				case 1 -> removed |= items.remove(index).id() == null;
 				case 2 -> Collections.shuffle(items, this.random);
+				case 3 -> {
+					removed |= items.set(index, item()).id() == null;
+					added = true;
+				}
 				default -> {
 					Item old = items.get(index);
 					Item edited = new Item(old.id(), old.at(), old.opens(), old.size(), old.title() + "!");
 					items.set(index, edited);
 					this.doubtful |= old.id() == null;
-					if (old.id() != null) {
-						this.tokens.put(edited, this.tokens.getOrDefault(old, 0));
-					}
+					this.tokens.put(edited, this.tokens.getOrDefault(old, 0));
 				}
 			}
 		}

@@ -91,10 +91,43 @@ class RollingUpdateTests {
 	void elementsKeepTheirOwnProperties() {
 		assertThat(updateLines(LINES, new Line("b", 1), new Line("a", 1)))
 			.isEqualTo("{'lines':[{'sku':'b','count':1,'x':2},{'sku':'a','count':1,'x':1}]}");
-		assertThat(updateLines(LINES, new Line("b", 1), new Line("c", 1)))
-			.isEqualTo("{'lines':[{'sku':'b','count':1,'x':2},{'sku':'c','count':1}]}");
 		assertThat(updateLines(LINES, new Line("b", 1), new Line("a", 1), new Line("b", 1)))
 			.isEqualTo("{'lines':[{'sku':'b','count':1},{'sku':'a','count':1,'x':1},{'sku':'b','count':1,'x':2}]}");
+	}
+
+	@Test
+	void elementThatMayHaveBeenEditedIsRefusedWhereverTheNewOneStands() {
+		Line a = new Line("a", 1);
+		Line b = new Line("b", 1);
+		for (List<Line> lines : List.of(List.of(b, new Line("a", 2)), List.of(new Line("a", 2), b),
+				List.of(new Line("b", 2), a), List.of(a, new Line("b", 2)))) {
+			assertThatIllegalArgumentException().isThrownBy(() -> update(LINES, Order.class, (_) -> new Order(lines)))
+				.withMessageContainingAll("'x'", Line.class.getName(), "@JsonIgnoreProperties");
+			assertThat(this.texts.get("a")).isEqualTo(quoted(LINES));
+		}
+	}
+
+	@Test
+	void propertyThatTheClassIgnoresByNameNeverCausesARefusal() {
+		String stored = "{'all':[{'points':1,'old':1},{'points':2,'old':2},{'points':2,'old':3}]}";
+		UnaryOperator<Scores> raise = (_) -> new Scores(List.of(new Score(2), new Score(3)));
+		assertThat(update(stored, Scores.class, raise)).isEqualTo("{'all':[{'points':2,'old':2},{'points':3}]}");
+		assertThatIllegalArgumentException()
+			.isThrownBy(() -> update(stored.replace("'old':1", "'old':1,'x':1"), Scores.class, raise))
+			.withMessageContaining("'x'");
+	}
+
+	@Test
+	void valueWithAnotherIdLosesItsUnknownProperties() {
+		assertThat(update("{'id':1,'name':'a','x':1}", Person.class, (_) -> new Person(2, "a")))
+			.isEqualTo("{'id':2,'name':'a'}");
+	}
+
+	@Test
+	void entriesOfAMapKeepTheirPropertiesWhateverTheirKeysAre() {
+		assertThat(update("{'lines':{'id':{'sku':'a','count':1,'x':1}}}", Stock.class,
+				(_) -> new Stock(Map.of("id", new Line("b", 2)), null)))
+			.isEqualTo("{'lines':{'id':{'sku':'b','count':2,'x':1}}}");
 	}
 
 	@Test
@@ -264,6 +297,13 @@ class RollingUpdateTests {
 	}
 
 	record Order(@JsonAlias("items") List<Line> lines) {
+	}
+
+	@JsonIgnoreProperties("old")
+	record Score(int points) {
+	}
+
+	record Scores(List<Score> all) {
 	}
 
 	record Card(String brand, String number) {
