@@ -27,8 +27,6 @@ import org.springframework.util.Assert;
 /** Loads the files of {@link KvData}. */
 final class DataFiles {
 
-	private static final Gson JSON = new GsonBuilder().setStrictness(Strictness.STRICT).create();
-
 	private static final Pattern PLACE = Pattern.compile(" at line \\d+ column \\d+");
 
 	private DataFiles() {
@@ -52,7 +50,9 @@ final class DataFiles {
 		try {
 			String json = SavedText.decode(file.getContentAsByteArray(), "@KvData: " + file.getDescription());
 			Map<String, String> entries = new LinkedHashMap<>();
-			JsonObject object = JSON.fromJson(json, JsonObject.class);
+			JsonObject object = new GsonBuilder().setStrictness(Strictness.STRICT)
+				.create()
+				.fromJson(json, JsonObject.class);
 			Assert.notNull(object, () -> "@KvData: " + file.getDescription() + " is not a JSON object, but empty");
 			object.entrySet().forEach((member) -> entries.put(member.getKey(), text(member.getValue())));
 			return entries;

@@ -17,11 +17,14 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Primary;
 import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -31,7 +34,7 @@ import org.springframework.util.unit.DataSize;
  * same permissions as the application has with an embedded server.
  */
 @AutoConfiguration(before = KvClientAutoConfiguration.class)
-@ConditionalOnExpression("${" + TestKvProperties.MEMBERS + ":1} > 1")
+@Conditional(TestClusterAutoConfiguration.SeveralMembers.class)
 public final class TestClusterAutoConfiguration {
 
 	private static final String USER = "kv-test";
@@ -73,6 +76,16 @@ public final class TestClusterAutoConfiguration {
 	KvConnectionDetails testClusterConnectionDetails(KvTestCluster cluster, Environment environment) {
 		return new TestConnectionDetails(cluster.endpoints(),
 				IsolationDefaults.declaresUsers(environment) ? USER : null, this.password);
+	}
+
+	/** A condition with an expression would make each test load the parser for it. */
+	static final class SeveralMembers implements Condition {
+
+		@Override
+		public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+			return context.getEnvironment().getProperty(TestKvProperties.MEMBERS, Integer.class, 1) > 1;
+		}
+
 	}
 
 }

@@ -54,12 +54,23 @@ public final class DeclaredBeans {
 	 * of a provider of that type.
 	 */
 	public boolean applicationInjects(Class<?> type) {
-		return has(type) && names(Object.class).filter(this.beans::containsBeanDefinition)
+		return !injectedByApplication(List.of(type)).isEmpty();
+	}
+
+	/** Returns the types for which {@link #applicationInjects} holds, with one scan. */
+	List<Class<?>> injectedByApplication(List<Class<?>> types) {
+		List<Class<?>> present = types.stream().filter(this::has).toList();
+		if (present.isEmpty()) {
+			return present;
+		}
+		List<Class<?>> points = names(Object.class).filter(this.beans::containsBeanDefinition)
 			.filter((name) -> !isFromLibrary(name))
 			.flatMap(this::injectionPoints)
+			.distinct()
 			.map(ResolvableType::forType)
-			.flatMap((point) -> Stream.of(point, point.getGeneric()))
-			.anyMatch((point) -> type.isAssignableFrom(point.toClass()));
+			.<Class<?>>flatMap((point) -> Stream.of(point.toClass(), point.getGeneric().toClass()))
+			.toList();
+		return present.stream().filter((type) -> points.stream().anyMatch(type::isAssignableFrom)).toList();
 	}
 
 	private Stream<Type> injectionPoints(String name) {

@@ -121,7 +121,7 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 	}
 
 	private String declaredFeatures() {
-		Stream<String> injected = SHARED_APIS.stream().filter(this.beans::applicationInjects).map(Class::getSimpleName);
+		Stream<String> injected = this.beans.injectedByApplication(SHARED_APIS).stream().map(Class::getSimpleName);
 		Stream<String> declared = this.factory.getBeanProvider(SharedFeature.class)
 			.stream()
 			.filter((feature) -> feature.declared().test(this.beans))
