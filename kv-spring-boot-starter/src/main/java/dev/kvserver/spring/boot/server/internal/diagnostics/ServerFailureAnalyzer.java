@@ -16,6 +16,7 @@ import dev.kvserver.server.internal.shared.failure.MembershipException;
 import dev.kvserver.server.internal.shared.failure.MissingLibraryException;
 import dev.kvserver.server.internal.shared.failure.NameInUseException;
 import dev.kvserver.server.internal.shared.failure.NativeLibraryException;
+import dev.kvserver.spring.boot.server.internal.options.MemoryFallback;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
@@ -26,8 +27,9 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 
 	private static final String ADDRESSES = "'kv.server.listen.addresses'";
 
-	private static final String SECOND_INSTANCE = "this one can use its server: set 'kv.server.mode=external', "
-			+ "and 'kv.client.endpoints' to its address. For sessions, shared caches and encrypted values, also give "
+	private static final String SECOND_INSTANCE = "this one can use its server: start only this one with the "
+			+ "arguments 'kv.server.mode=external' and 'kv.client.endpoints'. "
+			+ "For sessions, shared caches and encrypted values, also give "
 			+ "both instances the same 'kv.encryption.secret', such as the output of 'openssl rand -base64 32'. ";
 
 	/** Checks for each exception type before its supertypes. */
@@ -59,17 +61,18 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 
 						Alternatively, do without the feature that needs it:
 						- Without 'kv.server.store.jdbc.copy-dir', the copy of a database is in the heap.
-						- Without 'kv.cluster.members', the server runs alone.
+						- Without 'kv.cluster.members', the server runs alone, and shares nothing with other instances.
 						- With 'kv.server.store.type=memory', the server ignores 'kv.server.store.data-dir' and the \
-						volume of a pod, and loses its data at each stop.""", cause);
+						volume of a pod, and loses its data at each stop. Only set it in a profile for development.""",
+				cause);
 	}
 
 	private static FailureAnalysis nativeLibrary(NativeLibraryException cause) {
 		return new FailureAnalysis("The KV server cannot store data: " + cause.getMessage() + ".",
 				"Set the environment variable 'ROCKSDB_SHAREDLIB_DIR' (or the system property 'java.io.tmpdir') to a "
 						+ "directory that is writable and not mounted with 'noexec', and check that the jar "
-						+ "'rocksdbjni' on the class path contains a library for this platform. It is not needed with "
-						+ "'kv.server.store.type=memory'.",
+						+ "'rocksdbjni' on the class path contains a library for this platform. "
+						+ MemoryFallback.ON_PURPOSE,
 				cause);
 	}
 
@@ -144,9 +147,10 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 				shared + "Fix the directory, or set 'kv.server.store.data-dir' (and 'kv.server.store.wal-dir', if it "
 						+ "is set) to another one. A directory must be readable and writable, can only be used by one "
 						+ "server at a time, and must be used together with its log. Use "
-						+ "'kv.server.store.restore-from' to import the data of an etcd. No directory is needed "
-						+ "with 'kv.server.store.type=memory'. For a store in a database, the directory is "
-						+ "'kv.server.store.jdbc.copy-dir', whose disk needs room for the data and its history.",
+						+ "'kv.server.store.restore-from' to import the data of an etcd. "
+						+ "For a store in a database, the directory is "
+						+ "'kv.server.store.jdbc.copy-dir', whose disk needs room for the data and its history. "
+						+ MemoryFallback.ON_PURPOSE,
 				cause);
 	}
 

@@ -26,11 +26,12 @@ public final class AccessGate {
 	private static final String WITH_SECURITY = "the application has Spring Security, and has not said who may use "
 			+ "its KV store. Declare users with 'kv.server.auth.enabled=true', and map principals to them in "
 			+ "'kv.server.auth.principals'. Or require certificates with 'kv.server.tls.client-auth=require'. Or set "
-			+ "'kv.server.auth.enabled=false' to admit everyone whom your interceptors and guards do not reject";
+			+ "'kv.server.auth.enabled=false' to admit everyone whom your interceptors and guards do not reject, "
+			+ "in a profile for development unless that is also right for production";
 
 	private static final String WITH_MAPPING = "the application maps callers to users, with a KvAuthenticator or "
 			+ "'kv.server.auth.principals', which has no effect without authentication. Set "
-			+ "'kv.server.auth.enabled=true', or admit everyone with 'kv.server.auth.enabled=false'";
+			+ "'kv.server.auth.enabled=true', or admit everyone with 'kv.server.auth.enabled=false' in a profile for development";
 
 	private static final Log logger = LogFactory.getLog(AccessGate.class);
 

@@ -11,6 +11,10 @@ import org.springframework.context.ApplicationContext;
  */
 public final class MemoryFallback {
 
+	/** A remedy that would lose the data if it stayed in for production. */
+	public static final String ON_PURPOSE = "If you want the data in memory during development, set "
+			+ "'kv.server.store.type=memory' in a profile that production does not use.";
+
 	/** The only content of {@code kv-spring-boot-starter-rocksdb}. */
 	private static final String ROCKSDB_STARTER = "META-INF/kv-spring-boot-starter-rocksdb";
 
@@ -38,7 +42,7 @@ public final class MemoryFallback {
 	public static InvalidPropertiesException refusal(String cause, String remedy) {
 		return new InvalidPropertiesException(
 				"The KV store would be in memory, and lose its data at each restart, since " + cause + ".",
-				remedy + " If you want the data in memory, set 'kv.server.store.type=memory'.");
+				remedy + " " + ON_PURPOSE);
 	}
 
 }

@@ -77,7 +77,8 @@ public final class OptionsBeansCheck {
 					+ "location, the store would start empty.";
 		}
 		return "The bean's location has no data. Give the bean the location that is asked for, or make "
-				+ "'kv.server.store.type' (memory, rocksdb or jdbc) and 'kv.server.store.data-dir' agree with it.";
+				+ "'kv.server.store.type' (memory, rocksdb or jdbc) and 'kv.server.store.data-dir' agree with it. "
+				+ "If the bean only exists in a profile, set them in that profile.";
 	}
 
 	/**

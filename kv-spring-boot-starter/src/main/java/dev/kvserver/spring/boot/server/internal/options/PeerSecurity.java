@@ -187,7 +187,8 @@ public final class PeerSecurity {
 				: "Set 'kv.cluster.secret' to the same secret on all members. " + GENERATE
 						+ " Or set 'kv.cluster.tls.bundle'; 'kv.server.tls' does not apply to members.";
 		return protection + " Set 'kv.cluster.insecure=true' if a firewall protects the port, and in addition "
-				+ "while other members of a running cluster are not protected yet.";
+				+ "while other members of a running cluster are not protected yet. Put it in a profile unless "
+				+ "that holds for every deployment.";
 	}
 
 	private static String exposure(PortOptions port) {

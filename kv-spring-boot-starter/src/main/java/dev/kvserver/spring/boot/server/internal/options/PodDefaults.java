@@ -26,6 +26,9 @@ import org.springframework.util.StringUtils;
  */
 public final class PodDefaults {
 
+	/** The environment variable that Kubernetes sets in each pod. */
+	public static final String VARIABLE = "KUBERNETES_SERVICE_HOST";
+
 	static final Path VOLUME = Path.of("/var/lib/kv");
 
 	/** The port that kubeadm uses for etcd's health probes. */
@@ -66,7 +69,7 @@ public final class PodDefaults {
 	 * Returns the defaults for this process, which may also run outside of Kubernetes.
 	 */
 	public static PodDefaults current() {
-		return new PodDefaults(System.getenv("KUBERNETES_SERVICE_HOST") != null, ServerInternals::supportsClusters,
+		return new PodDefaults(System.getenv(VARIABLE) != null, ServerInternals::supportsClusters,
 				PodDefaults::hostName, VOLUME);
 	}
 

@@ -24,7 +24,8 @@ public final class StoreOptionsMapper {
 		if (type == StoreType.JDBC || (type == null && StringUtils.hasText(properties.getJdbc().getUrl()))) {
 			throw new InvalidPropertiesException(
 					"The KV store is configured for a database, but the starter for that is not on the class path.",
-					"Add the dependency " + STARTER + ", or set 'kv.server.store.type' to 'auto'.");
+					"Add the dependency " + STARTER
+							+ ", or remove the settings of the database if no deployment keeps the store there.");
 		}
 		if (type == null && properties.getJdbc().getCopyDir() != null) {
 			throw new InvalidPropertiesException(

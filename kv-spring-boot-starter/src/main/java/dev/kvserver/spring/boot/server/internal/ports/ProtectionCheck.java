@@ -166,7 +166,8 @@ public final class ProtectionCheck {
 	private void refuse(String name, String gap, String remedy) {
 		if (!this.lessProtectedAllowed) {
 			throw new InvalidPropertiesException(problem(name, gap),
-					remedy + " If something else protects it, such as a service mesh, set '" + PROPERTY + "=true'.");
+					remedy + " If something else protects it, such as a service mesh, set '" + PROPERTY
+							+ "=true' in the profile of that deployment.");
 		}
 		logAllowed(name, gap);
 	}

@@ -12,12 +12,16 @@ import javax.sql.DataSource;
 
 import com.google.common.base.Throwables;
 import com.zaxxer.hikari.HikariDataSource;
+import dev.kvserver.client.value.KvValues;
 import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvTemplateAutoConfiguration;
+import dev.kvserver.spring.boot.data.KvTemplate;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.internal.options.DatabaseStarter;
 import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
@@ -29,6 +33,7 @@ import dev.kvserver.spring.boot.server.properties.StoreProperties;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +44,8 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
@@ -107,19 +114,35 @@ class DatabaseChoiceTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "spring.datasource.url=jdbc:h2:./shop", "spring.datasource.url=jdbc:h2:mem:shop",
+	@ValueSource(strings = { "spring.datasource.url=jdbc:h2:./shop", "kv.server.store.jdbc.url=jdbc:h2:mem:shop",
 			"kv.server.store.jdbc.url=jdbc:hsqldb:file:shop", "kv.server.store.jdbc.url=jdbc:derby:memory:shop" })
-	void embeddedDatabaseFailsTheStartUnlessMemoryIsChosen(String url) {
+	void embeddedDatabaseInAFileOrOfTheStoreAloneFailsTheStart(String url) {
 		for (ApplicationContextRunner runner : List.of(this.withSql, this.withoutSql)) {
-			assertRefused(runner.withPropertyValues(url), "'kv.server.store.type=memory'");
+			assertRefused(runner.withPropertyValues(url), "'kv.server.store.type=memory' in a profile");
 			runner.withPropertyValues(url, "kv.server.store.type=memory")
 				.run((context) -> assertThat(options(context).store().isDurable()).isFalse());
 		}
 	}
 
 	@Test
-	void forgottenUrlIsNotHiddenBySpringBootsEmbeddedDatabase() {
-		assertRefused(this.withSql.withPropertyValues("spring.datasource.url="), "Set 'spring.datasource.url'");
+	@ExtendWith(OutputCaptureExtension.class)
+	void applicationWithItsRowsInMemoryNeedsNoSettingThatProductionWouldInherit(CapturedOutput output) {
+		for (ApplicationContextRunner runner : List.of(this.withSql.withPropertyValues("spring.datasource.url="),
+				this.withoutSql.withPropertyValues("spring.datasource.url=jdbc:h2:mem:shop"))) {
+			runner
+				.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class,
+						KvClientAutoConfiguration.class, KvTemplateAutoConfiguration.class))
+				.withBean(Seats.class)
+				.run((context) -> {
+					KvValues<String> seats = context.getBean(Seats.class).kv().values("seats/", String.class);
+					seats.put("A1", "ada");
+					assertThat(seats.get("A1")).isEqualTo("ada");
+					assertThat(context.getBean(StoreOptions.class).isDurable()).isFalse();
+				});
+			assertAddress(runner.withPropertyValues("spring.datasource.url=" + SHOP), SHOP);
+			assertRefused(runner.withPropertyValues("KUBERNETES_SERVICE_HOST=cluster"), "Set 'spring.datasource.url'");
+		}
+		assertThat(output).contains("The KV store is in memory, like the application's database");
 	}
 
 	@Test
@@ -335,6 +358,9 @@ class DatabaseChoiceTests {
 		router.setDefaultTargetDataSource(pool(url));
 		router.afterPropertiesSet();
 		return router;
+	}
+
+	record Seats(KvTemplate kv) {
 	}
 
 	static class Qualified {

@@ -29,7 +29,7 @@ import org.springframework.util.ClassUtils;
  * Refuses features that need a shared store if the store is private, unless the mode is
  * {@code standalone}. Injecting the API of a feature, or declaring a
  * {@link SharedFeature}, causes startup to fail, and a feature that no bean reveals fails
- * when it is used. Only a training run is exempt, since it ends before it serves anyone.
+ * when it is used. A training run is exempt, since it ends before it serves anyone.
  * <p>
  * The check runs when all beans exist, but before requests and jobs are accepted. By
  * then, a single server has written its data directory, and the replicas could no longer
@@ -50,7 +50,8 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 
 	private static final String CHOICES = """
 			Choose one (see docs/operate/deployment.md):
-			1. Only one instance runs at a time, also during updates: set 'kv.server.mode=standalone'.
+			1. Only one instance runs at a time, also during updates: set 'kv.server.mode=standalone'. If that only holds \
+			for your own machine, set it in a profile for development.
 			2. The application's PostgreSQL, MySQL or MariaDB: use 'dev.kvserver:kv-spring-boot-starter-jdbc', and set \
 			'spring.datasource.url' and 'kv.encryption.secret'.
 			3. A cluster: %sset 'kv.cluster.secret'. Run a StatefulSet with \
@@ -65,6 +66,8 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 
 	private final Environment environment;
 
+	private volatile boolean privateStoreAllowed;
+
 	public SharedStoreCheck(ConfigurableListableBeanFactory factory, Environment environment) {
 		this.factory = factory;
 		this.beans = new DeclaredBeans(factory);
@@ -74,6 +77,14 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 	/** Whether none of these addresses or URLs leads to another host. Does not block. */
 	public static boolean areLocal(List<String> addresses) {
 		return addresses.stream().allMatch(LOOPBACK.asMatchPredicate());
+	}
+
+	/**
+	 * Exempts an application whose own data is just as private. Must be called before the
+	 * server opens.
+	 */
+	public void allowPrivateStore() {
+		this.privateStoreAllowed = true;
 	}
 
 	/**
@@ -103,7 +114,8 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 	}
 
 	private boolean isExempt() {
-		return ServerMode.of(this.environment) == ServerMode.STANDALONE || TrainingRun.isActive();
+		return this.privateStoreAllowed || ServerMode.of(this.environment) == ServerMode.STANDALONE
+				|| TrainingRun.isActive();
 	}
 
 	private boolean usesConnectionDetails() {

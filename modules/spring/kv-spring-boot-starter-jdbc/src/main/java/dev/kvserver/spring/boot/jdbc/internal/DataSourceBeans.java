@@ -11,6 +11,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import dev.kvserver.spring.boot.server.internal.options.MemoryFallback;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.scope.ScopedObject;
@@ -39,6 +40,8 @@ public final class DataSourceBeans {
 	 */
 	private static final Pattern EMBEDDED = Pattern
 		.compile("(?i)jdbc:([\\w-]+:)*(h2|hsqldb|derby):(?!(tcp|ssl|hsqls?|https?):|//).*");
+
+	private static final Pattern IN_MEMORY = Pattern.compile("(?i)jdbc:([\\w-]+:)*(h2|hsqldb|derby):mem(ory)?:.*");
 
 	/**
 	 * Wrappers that do not change their connections. The last entry belongs to the p6spy
@@ -133,6 +136,12 @@ public final class DataSourceBeans {
 		return isEmbeddedDatabase(source) || (url != null && EMBEDDED.matcher(url).matches());
 	}
 
+	/** Whether the database is known to be in this JVM, and to have no files. */
+	static boolean isInMemory(DataSource source) {
+		String url = url(source);
+		return (url != null) ? IN_MEMORY.matcher(url).matches() : isEmbeddedDatabase(source);
+	}
+
 	/** Returns the configured URL, or {@code null} if it is not known. */
 	static @Nullable String url(DataSource source) {
 		HikariDataSource pool = unwrap(source, HikariDataSource.class);
@@ -164,7 +173,7 @@ public final class DataSourceBeans {
 						+ ".",
 				"Define a pool with two connections for the store, with @KvDataSource and "
 						+ "@Bean(defaultCandidate = false). Or set 'url', 'username' and 'password' in "
-						+ "'kv.server.store.jdbc'. " + DataSourceChoice.WITHOUT_DATABASE);
+						+ "'kv.server.store.jdbc'. " + MemoryFallback.ON_PURPOSE);
 	}
 
 }

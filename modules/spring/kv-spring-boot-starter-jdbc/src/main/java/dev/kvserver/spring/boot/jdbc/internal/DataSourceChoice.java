@@ -4,8 +4,10 @@ import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import dev.kvserver.spring.boot.internal.sharing.SharedStoreCheck;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.server.internal.options.MemoryFallback;
+import dev.kvserver.spring.boot.server.internal.options.PodDefaults;
 import dev.kvserver.spring.boot.server.internal.testing.IsolationDefaults;
 import dev.kvserver.spring.boot.server.properties.JdbcStoreProperties;
 import org.apache.commons.logging.Log;
@@ -19,12 +21,12 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * Chooses the data source of the store. The store cannot use an embedded database. With
- * one, the store of a test stays in memory, and any other start fails.
+ * Chooses the data source of the store. The store cannot use an embedded database. If the
+ * application keeps its own rows in memory, the store is in memory, too. That takes no
+ * setting, since a setting would also apply in production. Any other embedded database
+ * fails the start, except in a test.
  */
 public final class DataSourceChoice {
-
-	static final String WITHOUT_DATABASE = "To run without a database, set 'kv.server.store.type=memory'.";
 
 	private static final String DETAILS = "org.springframework.boot.jdbc.autoconfigure.JdbcConnectionDetails";
 
@@ -48,7 +50,7 @@ public final class DataSourceChoice {
 			ObjectProvider<DataSource> applicationSources) {
 		DataSource dedicated = qualified.getIfAvailable();
 		if (dedicated != null) {
-			return DataSourceBeans.isEmbedded(dedicated) ? inMemory() : new StoreConnections(dedicated);
+			return DataSourceBeans.isEmbedded(dedicated) ? embedded(false) : new StoreConnections(dedicated);
 		}
 		if (!StringUtils.hasText(this.properties.getUrl())) {
 			DataSource bean = applicationSources.getIfUnique();
@@ -56,26 +58,41 @@ public final class DataSourceChoice {
 				// A routing data source is rejected even if its current target is
 				// embedded.
 				DataSource origin = DataSourceBeans.origin(bean);
-				return DataSourceBeans.isEmbedded(origin) ? inMemory()
+				return DataSourceBeans.isEmbedded(origin) ? embedded(DataSourceBeans.isInMemory(origin))
 						: new StoreConnections(new FollowingPool(bean, this.properties));
 			}
 			if (applicationSources.stream().findAny().isPresent()) {
 				throw DataSourceBeans.cannotFollow("there are several, and none is primary");
 			}
 		}
-		FollowingPool pool = DeclaredDataSource.pool(declared(), this.properties);
-		return (pool != null) ? new StoreConnections(pool) : inMemory();
+		HikariDataSource declared = declared();
+		FollowingPool pool = DeclaredDataSource.pool(declared, this.properties);
+		return (pool != null) ? new StoreConnections(pool)
+				: embedded(!StringUtils.hasText(this.properties.getUrl()) && DataSourceBeans.isInMemory(declared));
 	}
 
-	private StoreConnections inMemory() {
-		if (!(this.context.getEnvironment() instanceof ConfigurableEnvironment environment
-				&& IsolationDefaults.appliesTo(environment))) {
+	/**
+	 * Decides about a store whose database is embedded.
+	 * @param rowsInMemory whether that is the application's own database, and in memory
+	 */
+	private StoreConnections embedded(boolean rowsInMemory) {
+		if (this.context.getEnvironment() instanceof ConfigurableEnvironment environment
+				&& IsolationDefaults.appliesTo(environment)) {
+			logger.info("The KV store is in memory, since the database is embedded");
+			return StoreConnections.NONE;
+		}
+		// In a pod, the URL has probably been forgotten.
+		if (!rowsInMemory || this.context.getEnvironment().containsProperty(PodDefaults.VARIABLE)) {
 			throw MemoryFallback.refusal("it cannot use an embedded database",
-					"Set 'spring.datasource.url' to a PostgreSQL, MySQL or MariaDB database. Or add "
+					"Set 'spring.datasource.url' to a PostgreSQL, MySQL or MariaDB database. To keep the data in a "
+							+ "directory instead, in production as well, add "
 							+ "'dev.kvserver:kv-spring-boot-starter-rocksdb', and set "
 							+ "'kv.server.store.type=rocksdb' and 'kv.server.store.data-dir'.");
 		}
-		logger.info("The KV store is in memory, since the database is embedded");
+		logger.warn("The KV store is in memory, like the application's database. Other instances do not share it, "
+				+ "and it loses its data at each restart. It moves to the database as soon as "
+				+ "'spring.datasource.url' names a PostgreSQL, MySQL or MariaDB");
+		this.context.getBeanProvider(SharedStoreCheck.class).ifAvailable(SharedStoreCheck::allowPrivateStore);
 		return StoreConnections.NONE;
 	}
 
@@ -93,7 +110,7 @@ public final class DataSourceChoice {
 			throw new InvalidPropertiesException("The KV store needs a database, but no URL is set.",
 					"Set 'spring.datasource.url', or 'kv.server.store.jdbc.url' for a database that only the store "
 							+ "uses. If they are in the file of a profile, activate it. You can also define a "
-							+ "@KvDataSource bean. " + WITHOUT_DATABASE);
+							+ "@KvDataSource bean. " + MemoryFallback.ON_PURPOSE);
 		}
 		return declared;
 	}

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.jdbc.internal.pool.DedicatedPool;
 import dev.kvserver.jdbc.internal.pool.StorePool;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import dev.kvserver.spring.boot.server.internal.options.MemoryFallback;
 import dev.kvserver.spring.boot.server.properties.JdbcStoreProperties;
 import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.util.StringUtils;
@@ -91,7 +92,7 @@ final class FollowingPool extends AbstractDataSource implements DedicatedPool {
 	static InvalidPropertiesException unusable(IllegalArgumentException cause) {
 		return new InvalidPropertiesException("The database cannot keep the KV store. " + cause.getMessage() + ".",
 				"Correct that, or set 'url', 'username' and 'password' in 'kv.server.store.jdbc' to another "
-						+ "database, or define a @KvDataSource bean. " + DataSourceChoice.WITHOUT_DATABASE);
+						+ "database, or define a @KvDataSource bean. " + MemoryFallback.ON_PURPOSE);
 	}
 
 	@Override
