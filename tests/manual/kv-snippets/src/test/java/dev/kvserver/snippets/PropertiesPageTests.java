@@ -46,16 +46,20 @@ class PropertiesPageTests {
 
 			- An empty value, such as `${RETENTION:}`, is the same as no value, unless the description of the property
 			  says otherwise. A section can be empty, too.
+			- An empty environment variable fails the start if it hides another value, or the default of a placeholder.
 			- An empty item in a list is skipped. The start fails if the list has no other item, or belongs to a role.
 			- A placeholder without a value fails the start. For the text `${NAME}` itself, write `\\${NAME}`, or
 			  `\\\\${NAME}` in a properties file.
+			- Write a default as `${NAME:value}`, and a negative one as `${NAME: -1}`. The shell's `:-` is refused.
 			- Spaces and line ends around a value are dropped. A password keeps its spaces. Around a namespace, a
 			  key prefix or the name of the store, they fail the start.
-			- Put a secret in quotes if YAML would read it as a number or a boolean.
+			- Put text in quotes if YAML would read it as a number or a boolean. Outside of YAML, quotes and comments
+			  fail the start, except in secrets.
 			- Put the name of a user, a role or a cache in brackets unless it only has ASCII letters, digits,
 			  `-` and `_`: `"[system:node]"`. An environment variable has only the letters and digits of the name, as in
 			  `KV_CACHE_CACHES_EXCHANGERATES_SHARED`.
-			- You can also write `1h30m` for `90m`, and `100Mi` for `100MB`.
+			- A duration needs a unit, except for 0 and a retention. You can also write `1h30m` for `90m`, and
+			  `100Mi` for `100MB`.
 			- A path must not start with a quote, `~`, `$` or `%`, which only a shell expands. Use the full path, or a
 			  placeholder such as `${user.home}`.
 

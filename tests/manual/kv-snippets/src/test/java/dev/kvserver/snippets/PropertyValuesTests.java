@@ -2,8 +2,11 @@ package dev.kvserver.snippets;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -13,16 +16,21 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.spring.boot.autoconfigure.KvPropertiesAutoConfiguration;
 import dev.kvserver.spring.boot.internal.settings.KvBindHandler;
+import dev.kvserver.spring.boot.internal.settings.SecretProperties;
 import dev.kvserver.spring.boot.internal.settings.ServerMode;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
 import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import dev.kvserver.spring.cache.KvCacheProperties;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,9 +38,16 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.env.ConfigTreePropertySource;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.SimpleCommandLinePropertySource;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.core.io.support.SpringFactoriesLoader;
 import org.springframework.mock.env.MockEnvironment;
@@ -69,7 +84,7 @@ class PropertyValuesTests {
 			if (name.startsWith("kv.") && !String.valueOf(property.getValue().get("description"))
 				.matches("(?s).*(An empty value|this value is empty).*")) {
 				for (String empty : List.of("", " \n", "${NOT_SET:}")) {
-					assertThat(read(name, empty)).as(name).usingRecursiveComparison().isEqualTo(read(name, Map.of()));
+					assertThat(read(name, empty)).as(name).usingRecursiveComparison().isEqualTo(read(name));
 				}
 			}
 		}
@@ -108,6 +123,109 @@ class PropertyValuesTests {
 		});
 	}
 
+	@Test
+	void emptyVariableMustNotHideAValue() throws Exception {
+		Map<String, String> values = rightValues();
+		// This variable replaces the whole list, and Spring refuses its empty element.
+		values.remove("kv.server.auth.principals[0].user");
+		values.forEach((name, right) -> {
+			String variable = name.toUpperCase(Locale.ROOT).replaceAll("[-\\]]", "").replaceAll("[.\\[]", "_");
+			assertRefused(name, () -> read(name, variables(Map.of(variable, "")), file(name, right)), variable,
+					"file for", "an argument");
+		});
+	}
+
+	@Test
+	@Tag("integration")
+	void emptyVariableMustNotHideTheDefaultOfAPlaceholder() throws Exception {
+		rightValues().forEach((name, right) -> {
+			assertRefused(name, () -> read(name, variables(Map.of("EMPTY", "")), file(name, "${EMPTY:" + right + "}")),
+					"EMPTY", "file for", name);
+			assertThat(read(name, variables(Map.of("SET", right)), file(name, "${SET:other}"))).as(name)
+				.usingRecursiveComparison()
+				.isEqualTo(read(name, right));
+		});
+	}
+
+	@Test
+	void emptyVariableThatHidesNothingIsUnset() {
+		String name = "kv.server.tls.auto";
+		PropertySource<?> empty = variables(Map.of("KV_SERVER_TLS_AUTO", "", "A", "", "B", ""));
+		PropertySource<?> argument = new SimpleCommandLinePropertySource("--" + name + "=");
+		PropertySource<?> ours = new MapPropertySource("kvTestDefaults", Map.of(name, "true"));
+		for (Object properties : List.of(read(name, empty), read(name, empty, file(name, "")),
+				read(name, empty, file(name, "${KV_SERVER_TLS_AUTO}")), read(name, empty, file(name, "${A:${B:}}")),
+				read(name, file(name, "${A:-}"), empty), read(name, argument, empty, file(name, "true")),
+				read(name, empty, ours))) {
+			assertThat(properties).usingRecursiveComparison().isEqualTo(read(name));
+		}
+		assertRefused(name, () -> read(name, file(name, "${A:${B:true}}"), empty), "B is empty");
+		assertRefused(name, () -> read(name, empty, file(name, "${KV_SERVER_TLS_AUTO:true}")), "is empty");
+		assertRefused(name, () -> read(name, file(name, "${a}"), empty, file("a", "true")), "A is empty");
+		assertRefused(name, () -> read("kv.client.endpoints", variables(Map.of("KV_CLIENT_ENDPOINTS", "")),
+				file("kv.client.endpoints[0]", "a:1")), "KV_CLIENT_ENDPOINTS is empty");
+	}
+
+	@Test
+	@Tag("integration")
+	void defaultOfAShellIsRefusedWhenItIsUsed() throws Exception {
+		rightValues().forEach((name, right) -> {
+			String value = "${VARIABLE:-" + right + "}";
+			boolean secret = SecretProperties.mayContainSecret(name);
+			assertRefused(name, () -> read(name, value), name,
+					secret ? "'${VARIABLE:' without" : "'${VARIABLE:" + right + "}'");
+			assertThat(read(name, variables(Map.of("VARIABLE", right)), file(name, value))).as(name)
+				.usingRecursiveComparison()
+				.isEqualTo(read(name, right));
+		});
+	}
+
+	@Test
+	void durationNeedsAUnitUnlessItIsZero() throws Exception {
+		Map<String, String> durations = rightValues();
+		durations.values().removeIf((right) -> !right.equals("7s"));
+		assertThat(durations.remove("kv.backup.retention")).isNotNull();
+		assertThat(durations).hasSizeGreaterThan(30);
+		for (String name : durations.keySet()) {
+			for (Object number : List.of(7, "7", " 7\n", "${NOT_SET:7}")) {
+				assertRefused(name, () -> read(name, file(name, number)), name, "without a unit", "'7ms'");
+			}
+			assertThat(read(name, "0")).as(name).usingRecursiveComparison().isEqualTo(read(name, "0s"));
+		}
+		assertThat(read("kv.backup.retention", "7")).usingRecursiveComparison()
+			.isEqualTo(read("kv.backup.retention", "7d"));
+	}
+
+	@Test
+	void textThatHasBecomeANumberOrKeepsItsQuotesIsRefused() throws Exception {
+		rightValues().forEach((name, right) -> {
+			if (right.equals("x") && !name.endsWith(".retention")) {
+				assertRefused(name, () -> read(name, file(name, 2024.1)), name, "in quotes");
+			}
+			// The readers of the store's directories have their own tests.
+			if (!SecretProperties.mayContainSecret(name) && !name.matches(".*((data|wal)-dir|metadata.zone)")
+					&& right.equals("x")) {
+				assertRefused(name, () -> read(name, "\"x\""), name, "has quotes");
+				assertRefused(name, () -> read(name, "x # comment"), name, "has a comment");
+			}
+		});
+	}
+
+	private static void assertRefused(String name, ThrowingCallable reading, String... parts) {
+		assertThatExceptionOfType(InvalidPropertiesException.class).as(name)
+			.isThrownBy(reading)
+			.withMessageContainingAll(parts);
+	}
+
+	private static PropertySource<?> variables(Map<String, Object> variables) {
+		return new SystemEnvironmentPropertySource(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME,
+				variables);
+	}
+
+	private static PropertySource<?> file(String name, Object value) {
+		return new MapPropertySource("file for " + name, Map.of(name, value));
+	}
+
 	private static Map<String, String> rightValues() throws Exception {
 		Map<String, String> values = new TreeMap<>(NESTED);
 		for (Map.Entry<String, Map<String, @Nullable Object>> property : PropertiesPageTests.properties().entrySet()) {
@@ -117,7 +235,8 @@ class PropertyValuesTests {
 						property.getKey().equals(ServerMode.PROPERTY) ? "external" : switch (type) {
 							case "java.lang.Boolean" ->
 								String.valueOf(!Boolean.TRUE.equals(property.getValue().get("defaultValue")));
-							case "java.lang.Integer", "java.lang.Long", "java.lang.Double", "java.time.Duration" -> "7";
+							case "java.lang.Integer", "java.lang.Long", "java.lang.Double" -> "7";
+							case "java.time.Duration" -> "7s";
 							case "org.springframework.util.unit.DataSize" -> "7MB";
 							case "java.lang.String", "java.util.List<java.lang.String>" -> "x";
 							case "java.util.List<java.lang.Class<?>>" -> "java.lang.String";
@@ -130,13 +249,13 @@ class PropertyValuesTests {
 	}
 
 	private static Object read(String name, String value) {
-		return read(name, Map.of(name, value));
+		return read(name, file(name, value));
 	}
 
 	/** Returns the object through which the application gets a property. */
-	private static Object read(String name, Map<String, String> properties) {
+	private static Object read(String name, PropertySource<?>... sources) {
 		MockEnvironment environment = new MockEnvironment();
-		properties.forEach(environment::setProperty);
+		List.of(sources).forEach(environment.getPropertySources()::addLast);
 		Binder binder = Binder.get(environment);
 		if (name.equals(ServerMode.PROPERTY)) {
 			return ServerMode.of(binder);
@@ -189,14 +308,21 @@ class PropertyValuesTests {
 				kv.client.namespace: \\${TENANT}/
 				kv.client.password: "012345 "
 				kv.cache.caches: { "[user:permissions]": { time-to-live: 1s } }
-				kv.server.auth.users: { "[alice@example.com]": { roles: root } }
+				kv.server.auth.users: { "[alice@example.com]": { roles: root }, "007": { roles: root } }
+				kv.client.username: '"007" # of 9'
+				kv.server.store.quota: "${NOT_SET: -1}"
+				kv.server.compaction.retention: 1
+				kv.server.listen.advertise: http://localhost:${own.port}
+				own.port: 8080
 				kv.own.text: " ${NOT_SET} "
 				""").run((context) -> {
 			assertThat(context.getBean(KvClientProperties.class).getNamespace()).isEqualTo("${TENANT}/");
 			assertThat(context.getBean(KvClientProperties.class).getPassword()).isEqualTo("012345 ");
 			assertThat(context.getBean(KvCacheProperties.class).getCaches()).containsOnlyKeys("user:permissions");
 			assertThat(context.getBean(KvServerProperties.class).getAuth().getUsers())
-				.containsOnlyKeys("alice@example.com");
+				.containsOnlyKeys("alice@example.com", "007");
+			assertThat(context.getBean(KvClientProperties.class).getUsername()).isEqualTo("\"007\" # of 9");
+			assertThat(context.getBean(KvServerProperties.class).getStore().getQuota()).isEqualTo(DataSize.ofBytes(-1));
 			assertThat(context.getBean(Own.class).text()).as("not our property").isEqualTo(" ${NOT_SET} ");
 		});
 	}
@@ -215,7 +341,18 @@ class PropertyValuesTests {
 			kv.server.tls.allowed-common-names: [ "${NOT_SET:}" ] | 'kv.server.tls.allowed-common-names' only has empty
 			kv.server.store.quota: 1G | such as 1536KB or 100MB
 			kv.client.request-timeout: 1.5h | such as 500ms or 1h30m
-			kv.client.request-timeout: ${NOT_SET:-} | such as 500ms or 1h30m
+			kv.client.request-timeout: "-" | such as 500ms or 1h30m
+			kv.client.request-timeout: ${NOT_SET:-} | Write '${NOT_SET:}'
+			kv.server.store.quota: ${NOT_SET:-1MB} | For a negative default, write '${NOT_SET: -1MB}'
+			kv.server.store.data-dir: ${NOT_SET:-/var/lib/kv} | it needs the value with its hyphen
+			kv.client.password: ${NOT_SET:-5349} | it needs the value with its hyphen
+			{ kv.client.namespace: "${tenant}/", tenant: "${A:${B:-shop}}" } | Write '${A:${B:shop}}'
+			kv.cache.time-to-live: 600000 | '600000s' (6d22h40m), and most of Spring's properties
+			kv.cluster.heartbeat-interval: 100 | read this number as '100ms'.
+			kv.server.store.name: 2024.10 | it needs the text '2024.1'
+			kv.client.username: 007 | Put the value of 'kv.client.username' in quotes
+			{ kv.client.namespace: "${tenant}/", tenant: 007 } | Put the value of 'tenant' in quotes
+			kv.server.auth.users: { 007: { roles: a } } | Put that name in quotes
 			kv.server.auth.users: { john.doe: { roles: [ a ] } } | 'kv.server.auth.users[john.doe].roles'
 			kv.server.store: memory | There is no property 'kv.server.store'
 			""")
@@ -226,6 +363,20 @@ class PropertyValuesTests {
 				.doesNotContain("5349"));
 	}
 
+	@Test
+	void fileOfAConfigTreeWithTheNameOfAVariableIsRefusedUnlessItIsUsed(@TempDir Path tree) throws IOException {
+		Files.writeString(tree.resolve("KV_CLIENT_NAMESPACE"), "shop/");
+		Files.writeString(tree.resolve("KV_OF_THE_APPLICATION"), "x");
+		ApplicationContextInitializer<ConfigurableApplicationContext> mounted = (context) -> context.getEnvironment()
+			.getPropertySources()
+			.addLast(new ConfigTreePropertySource("tree", tree));
+		this.runner.withInitializer(mounted)
+			.run((context) -> assertThat(context).getFailure()
+				.hasMessageContainingAll("'KV_CLIENT_NAMESPACE' in tree has no effect", "'${KV_CLIENT_NAMESPACE}'"));
+		with("kv.client.namespace: ${KV_CLIENT_NAMESPACE}").withInitializer(mounted)
+			.run((context) -> assertThat(context.getBean(KvClientProperties.class).getNamespace()).isEqualTo("shop/"));
+	}
+
 	private ApplicationContextRunner with(String yaml) throws IOException {
 		PropertySource<?> file = new YamlPropertySourceLoader()
 			.load("file", new ByteArrayResource(yaml.getBytes(StandardCharsets.UTF_8)))
@@ -234,7 +385,7 @@ class PropertyValuesTests {
 	}
 
 	@EnableConfigurationProperties({ KvClientProperties.class, KvServerProperties.class, KvCacheProperties.class,
-			Own.class })
+			KvClusterProperties.class, Own.class })
 	static class Beans {
 
 	}

@@ -1,7 +1,6 @@
 package dev.kvserver.spring.boot.server.properties;
 
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,7 +14,6 @@ import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.spring.boot.internal.settings.OptionsMapper;
 import dev.kvserver.spring.boot.internal.settings.PathProperty;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.convert.DurationUnit;
 
 /**
  * Authentication properties of the embedded server.
@@ -55,7 +53,6 @@ public class AuthProperties {
 	/**
 	 * Time after which an unused simple token expires (etcd: --auth-token-ttl).
 	 */
-	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration tokenTimeToLive = Duration.ofMinutes(5);
 
 	/**

@@ -2,7 +2,7 @@ package dev.kvserver.spring.boot.server.properties;
 
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.spring.boot.internal.settings.KvBindHandler;
+import dev.kvserver.spring.boot.internal.settings.Durations;
 import dev.kvserver.spring.boot.internal.settings.OptionsMapper;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
@@ -63,7 +63,7 @@ public class CompactionProperties {
 			if (revisions) {
 				throw new IllegalArgumentException(REVISIONS_REQUIRED);
 			}
-			return KvBindHandler.duration(duration);
+			return Durations.parse(duration);
 		});
 	}
 

@@ -1,7 +1,6 @@
 package dev.kvserver.spring.boot.server.properties;
 
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,7 +10,6 @@ import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.PortTransport;
 import dev.kvserver.spring.boot.internal.settings.OptionsMapper;
 
-import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -177,14 +175,12 @@ public class GrpcProperties {
 		 * Time without traffic after which the server pings a client (etcd:
 		 * --grpc-keepalive-interval). Disabled when 0.
 		 */
-		@DurationUnit(ChronoUnit.SECONDS)
 		private Duration time = Duration.ofHours(2);
 
 		/**
 		 * Time to wait for the response to a ping before the connection is closed (etcd:
 		 * --grpc-keepalive-timeout).
 		 */
-		@DurationUnit(ChronoUnit.SECONDS)
 		private Duration timeout = Duration.ofSeconds(20);
 
 		private final Permit permit = new Permit();
@@ -228,7 +224,6 @@ public class GrpcProperties {
 			 * Minimum time between a client's pings (etcd: --grpc-keepalive-min-time).
 			 * Connections with more frequent pings are closed.
 			 */
-			@DurationUnit(ChronoUnit.SECONDS)
 			private Duration time = Duration.ofSeconds(5);
 
 			/**

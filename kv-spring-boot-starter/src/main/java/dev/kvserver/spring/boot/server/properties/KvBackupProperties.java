@@ -29,20 +29,17 @@ public class KvBackupProperties implements KvPropertyGroup {
 	 * Maximum time until a change is written to the backup location, provided that the
 	 * location is available.
 	 */
-	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration interval = Duration.ofSeconds(10);
 
 	/**
 	 * Time between two snapshots. A snapshot is only taken if there were changes.
 	 */
-	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration snapshotInterval = Duration.ofHours(1);
 
 	/**
 	 * Time between two verifications. A verification restores the newest backup into a
 	 * temporary copy, and compares that copy with the live data.
 	 */
-	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration verifyInterval = Duration.ofHours(6);
 
 	/**

@@ -1,7 +1,6 @@
 package dev.kvserver.spring.boot.server.properties;
 
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
-import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.Assert;
 import org.springframework.util.StringUtils;
 
@@ -88,7 +86,6 @@ public class KvClusterProperties implements KvPropertyGroup {
 	 * --election-timeout). Must be at least five heartbeat intervals, and the same for
 	 * all members.
 	 */
-	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration electionTimeout = Duration.ofSeconds(1);
 
 	/**
@@ -109,7 +106,6 @@ public class KvClusterProperties implements KvPropertyGroup {
 	 * only waits if it imports required configuration, or if its beans send requests
 	 * during startup. The timeout applies to each of these two waits separately.
 	 */
-	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration startTimeout = Duration.ofMinutes(10);
 
 	/**

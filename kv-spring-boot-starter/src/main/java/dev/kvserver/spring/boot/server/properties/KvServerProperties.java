@@ -1,7 +1,6 @@
 package dev.kvserver.spring.boot.server.properties;
 
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 
 import dev.kvserver.server.options.FailurePolicy;
 import dev.kvserver.server.options.KvServerOptions;
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
-import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -326,7 +324,6 @@ public class KvServerProperties implements KvPropertyGroup {
 		 * Interval at which idle watches that requested progress notifications receive
 		 * the current revision (etcd: --watch-progress-notify-interval).
 		 */
-		@DurationUnit(ChronoUnit.SECONDS)
 		private Duration progressNotifyInterval = Duration.ofMinutes(10);
 
 		public Duration getProgressNotifyInterval() {
@@ -411,7 +408,6 @@ public class KvServerProperties implements KvPropertyGroup {
 		 * Maximum time that applying a request may take before the request is counted and
 		 * logged as slow (etcd: --warning-apply-duration).
 		 */
-		@DurationUnit(ChronoUnit.MILLIS)
 		private Duration applyDuration = Duration.ofMillis(100);
 
 		/**
@@ -419,7 +415,6 @@ public class KvServerProperties implements KvPropertyGroup {
 		 * --warning-unary-request-duration). The log entry includes the client and the
 		 * request.
 		 */
-		@DurationUnit(ChronoUnit.MILLIS)
 		private Duration requestDuration = Duration.ofMillis(300);
 
 		public Duration getApplyDuration() {

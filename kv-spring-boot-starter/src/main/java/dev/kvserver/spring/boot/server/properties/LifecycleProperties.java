@@ -1,11 +1,9 @@
 package dev.kvserver.spring.boot.server.properties;
 
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.internal.settings.OptionsMapper;
-import org.springframework.boot.convert.DurationUnit;
 
 /**
  * Lifecycle properties of the embedded server.
@@ -15,14 +13,12 @@ public class LifecycleProperties {
 	/**
 	 * Maximum time to wait for active calls during shutdown.
 	 */
-	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration shutdownGrace = Duration.ofSeconds(5);
 
 	/**
 	 * Time within which a failed server must recover before the liveness state of the
 	 * application becomes 'broken'.
 	 */
-	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration recoveryTimeout = Duration.ofMinutes(5);
 
 	public Duration getShutdownGrace() {

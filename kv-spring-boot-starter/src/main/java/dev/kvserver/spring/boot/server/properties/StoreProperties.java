@@ -2,7 +2,6 @@ package dev.kvserver.spring.boot.server.properties;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,7 +14,6 @@ import dev.kvserver.spring.boot.internal.settings.PathProperty;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
-import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.Assert;
 import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
@@ -116,7 +114,6 @@ public class StoreProperties {
 	 * Maximum time between an acknowledged write and its sync to disk when
 	 * 'kv.server.store.fsync' is 'interval' (etcd: --backend-batch-interval).
 	 */
-	@DurationUnit(ChronoUnit.MILLIS)
 	private Duration fsyncInterval = Duration.ofMillis(100);
 
 	@NestedConfigurationProperty

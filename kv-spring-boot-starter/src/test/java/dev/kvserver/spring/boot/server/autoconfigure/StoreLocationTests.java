@@ -137,6 +137,15 @@ class StoreLocationTests {
 	}
 
 	@Test
+	void directoryWithACommentIsRefusedAndKeepsItsData() {
+		Path literal = this.directory.resolve("data # volume");
+		assertFails(this.runner.withPropertyValues(DATA_DIR + literal), "It has a comment", "'%23'");
+		write(this.runner.withPropertyValues(DATA_DIR + literal.toUri()));
+		assertFails(this.runner.withPropertyValues(DATA_DIR + literal), "The data is in the folder '" + literal + "'");
+		assertHasData(this.runner.withPropertyValues(DATA_DIR + literal.toUri()));
+	}
+
+	@Test
 	void beanBesideAnotherDirectorySaysWhereTheDataIs() {
 		Path used = this.directory.resolve("used");
 		Path other = this.directory.resolve("other");

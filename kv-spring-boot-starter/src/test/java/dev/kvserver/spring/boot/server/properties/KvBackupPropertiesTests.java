@@ -84,7 +84,7 @@ class KvBackupPropertiesTests {
 
 	@Test
 	void eachPropertySetsItsOption() {
-		KvServerOptions options = options("kv.backup.location=s3://bucket/a", "kv.backup.interval=1",
+		KvServerOptions options = options("kv.backup.location=s3://bucket/a", "kv.backup.interval=1s",
 				"kv.backup.snapshot-interval=2m", "kv.backup.verify-interval=3h", "kv.backup.retention=4d",
 				"kv.backup.encryption-keys=none," + KEY, "kv.backup.restore=if-empty", "kv.backup.s3.access-key=id",
 				"kv.backup.s3.secret-key=hidden");

@@ -1,7 +1,6 @@
 package dev.kvserver.spring.cache;
 
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -10,7 +9,6 @@ import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.convert.DurationUnit;
 
 /** The properties of the caches. */
 @ConfigurationProperties("kv.cache")
@@ -27,11 +25,9 @@ public class KvCacheProperties implements KvPropertyGroup {
 	 * has evicted or changed it. Caches are bypassed while the store takes longer to
 	 * respond.
 	 */
-	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration maxStaleness = Duration.ofSeconds(2);
 
 	/** Time after which an entry expires, counted from when it was stored. */
-	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration timeToLive = Duration.ofMinutes(10);
 
 	/** Maximum number of entries of a cache in each instance. */
@@ -136,7 +132,6 @@ public class KvCacheProperties implements KvPropertyGroup {
 	public static class Settings {
 
 		/** Time after which an entry expires, counted from when it was stored. */
-		@DurationUnit(ChronoUnit.SECONDS)
 		private @Nullable Duration timeToLive;
 
 		/** Maximum number of entries in each instance. */

@@ -1,14 +1,12 @@
 package dev.kvserver.spring.config;
 
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
 import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.convert.DurationUnit;
 
 /**
  * Properties of configuration that is imported from the store.
@@ -66,7 +64,6 @@ public class KvConfigProperties implements KvPropertyGroup {
 	/**
 	 * Time to wait after a change for further changes, which then take effect together.
 	 */
-	@DurationUnit(ChronoUnit.MILLIS)
 	private Duration settleTime = Duration.ofMillis(200);
 
 	public boolean isEnabled() {

@@ -27,8 +27,8 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 
 	private static final String ADDRESSES = "'kv.server.listen.addresses'";
 
-	private static final String SECOND_INSTANCE = "this one can use its server: start only this one with the "
-			+ "arguments 'kv.server.mode=external' and 'kv.client.endpoints'. "
+	private static final String SECOND_INSTANCE = "this one can use its server: set 'kv.server.mode=external', "
+			+ "and 'kv.client.endpoints' to its address, as arguments of this instance only. "
 			+ "For sessions, shared caches and encrypted values, also give "
 			+ "both instances the same 'kv.encryption.secret', such as the output of 'openssl rand -base64 32'. ";
 

@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.server.internal.embedded;
 
 import dev.kvserver.spring.boot.internal.embedded.BootstrapServer;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 
@@ -9,8 +10,8 @@ import org.springframework.boot.ssl.SslBundles;
 final class BootstrapServerProvider implements BootstrapServer.Provider {
 
 	@Override
-	public @Nullable BootstrapServer open(Binder binder, SslBundles bundles) {
-		return DefaultBootstrapServer.open(binder, bundles);
+	public @Nullable BootstrapServer open(Binder binder, BindHandler decryption, SslBundles bundles) {
+		return DefaultBootstrapServer.open(binder, decryption, bundles);
 	}
 
 }

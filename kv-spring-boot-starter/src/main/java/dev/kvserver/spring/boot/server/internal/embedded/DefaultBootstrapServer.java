@@ -21,7 +21,6 @@ import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.spring.boot.internal.embedded.BootstrapServer;
-import dev.kvserver.spring.boot.internal.settings.KvBindHandler;
 import dev.kvserver.spring.boot.internal.settings.UnknownPropertyCheck;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.server.KvServerFactory;
@@ -30,7 +29,6 @@ import dev.kvserver.spring.boot.server.internal.options.BootstrapDatabase;
 import dev.kvserver.spring.boot.server.internal.options.PeerSecurity;
 import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
 import dev.kvserver.spring.boot.server.internal.options.StoreOptionsMapper;
-import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import dev.kvserver.spring.boot.server.properties.StoreProperties;
@@ -38,6 +36,7 @@ import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.util.FileSystemUtils;
@@ -103,23 +102,22 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	/**
 	 * Opens the server, which does not listen yet.
 	 * @param binder binds the properties
+	 * @param decryption decrypts their values
 	 * @param bundles the SSL bundles
 	 * @return the server, or {@code null} if there is no data to import because the
 	 * server has no data directory, no database, no cluster and no backup to restore
 	 */
-	public static @Nullable DefaultBootstrapServer open(Binder binder, SslBundles bundles) {
+	public static @Nullable DefaultBootstrapServer open(Binder binder, BindHandler decryption, SslBundles bundles) {
 		// Check the names first. A misspelled property could cause the data directory to
 		// be created for a single server instead of a cluster member.
 		UnknownPropertyCheck.check(binder);
-		// Ignore the declared users for now: profile-specific files are read later, and
-		// can declare other users.
-		KvServerProperties properties = KvBindHandler.bindWithoutUsers(binder, "kv.server", KvServerProperties.class);
-		StoreProperties store = properties.getStore();
+		EarlyProperties properties = new EarlyProperties(binder, decryption);
+		StoreProperties store = properties.server().getStore();
 		BootstrapDatabase.Provider provider = BootstrapDatabase.Provider.find();
 		if (provider == null || store.excludesDatabase()) {
 			return open(binder, bundles, properties, StoreOptionsMapper.options(store), null);
 		}
-		BootstrapDatabase database = provider.open(store.getJdbc(), binder);
+		BootstrapDatabase database = provider.open(store.getJdbc(), binder, decryption);
 		if (database == null) {
 			return open(binder, bundles, properties, StoreOptionsMapper.options(store, null), null);
 		}
@@ -132,15 +130,16 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 		}
 	}
 
-	private static @Nullable DefaultBootstrapServer open(Binder binder, SslBundles bundles,
-			KvServerProperties properties, StoreOptions store, @Nullable BootstrapDatabase database) {
+	private static @Nullable DefaultBootstrapServer open(Binder binder, SslBundles bundles, EarlyProperties known,
+			StoreOptions store, @Nullable BootstrapDatabase database) {
+		KvServerProperties properties = known.server();
 		boolean users = Boolean.TRUE.equals(properties.getAuth().getEnabled());
 		properties.getAuth().setEnabled(null);
-		KvClusterProperties cluster = KvBindHandler.bindOrCreate(binder, "kv.cluster", KvClusterProperties.class);
-		KvServerOptions options = ServerOptionsMapper.options(properties, cluster,
-				KvBindHandler.bindOrCreate(binder, "kv.backup", KvBackupProperties.class), binder, bundles, store,
-				properties.getGrpc().getKeepalive().options(), (builder) -> withoutFormatRise(builder, Build.CURRENT),
-				null);
+		KvClusterProperties cluster = known.cluster();
+		KvServerOptions options = ServerOptionsMapper.options(properties, cluster, known.backup(), binder, bundles,
+				store, properties.getGrpc().getKeepalive().options(),
+				(builder) -> withoutFormatRise(builder, Build.CURRENT), null);
+		known.requireUsableFor(options);
 		PeerSecurity.requireProtection(options, users);
 		KvBackup backup = options.store().backup();
 		KvBackup deferred = (backup != null) ? new DeferredBackup(backup) : null;

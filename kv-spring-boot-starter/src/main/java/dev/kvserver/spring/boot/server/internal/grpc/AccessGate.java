@@ -31,7 +31,8 @@ public final class AccessGate {
 
 	private static final String WITH_MAPPING = "the application maps callers to users, with a KvAuthenticator or "
 			+ "'kv.server.auth.principals', which has no effect without authentication. Set "
-			+ "'kv.server.auth.enabled=true', or admit everyone with 'kv.server.auth.enabled=false' in a profile for development";
+			+ "'kv.server.auth.enabled=true', or admit everyone with 'kv.server.auth.enabled=false' "
+			+ "in a profile for development";
 
 	private static final Log logger = LogFactory.getLog(AccessGate.class);
 

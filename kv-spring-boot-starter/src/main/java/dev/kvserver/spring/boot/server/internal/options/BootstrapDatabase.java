@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.options.KvDatabase;
 import dev.kvserver.spring.boot.server.properties.JdbcStoreProperties;
+import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.io.support.SpringFactoriesLoader;
 
@@ -48,7 +49,7 @@ public interface BootstrapDatabase extends AutoCloseable {
 		 * @return the database, or {@code null} if the properties specify no database or
 		 * an embedded database
 		 */
-		@Nullable BootstrapDatabase open(JdbcStoreProperties properties, Binder binder);
+		@Nullable BootstrapDatabase open(JdbcStoreProperties properties, Binder binder, BindHandler decryption);
 
 	}
 

@@ -31,6 +31,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.util.StringUtils;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -91,6 +92,31 @@ class EmbeddedImportTests {
 			context.getBean(KvClient.class).put("config/orders/a", "2");
 			assertThat(context.getBean(ImportingApplication.class).nextChange()).containsExactly("a");
 		}
+	}
+
+	@Test
+	void nameOfASingleServerMayComeFromAProfile(@TempDir Path directory, CapturedOutput output) throws IOException {
+		Files.writeString(directory.resolve("application.properties"), IMPORT + "\nkv.server.name=${region}-1");
+		Files.writeString(directory.resolve("application-prod.properties"), "region=eu");
+		String[] properties = { "spring.config.additional-location=" + directory.toUri(), "spring.profiles.active=prod",
+				"kv.server.store.data-dir=" + directory.resolve("data") };
+		try (ConfigurableApplicationContext first = ImportingApplication.run(properties)) {
+			first.getBean(KvClient.class).put("config/orders/a", "1");
+		}
+		try (ConfigurableApplicationContext second = ImportingApplication.run(properties)) {
+			assertThat(second.getBean(KvServer.class).options().name()).isEqualTo("eu-1");
+			assertThat(second.getEnvironment().getProperty("a")).isEqualTo("1");
+		}
+		assertThatItDoesNotStart(
+				StringUtils.addStringToArray(properties, "kv.cluster.members=eu-1=http://localhost:2380"));
+		assertThat(output).contains("'kv.server.name' has a placeholder").contains("profiles come too late");
+	}
+
+	@Test
+	void randomDirectoryIsRefused(@TempDir Path directory, CapturedOutput output) {
+		assertThatItDoesNotStart(IMPORT, "kv.server.store.data-dir=" + directory + "/${random.uuid}");
+		assertThat(output).contains("'kv.server.store.data-dir' has a random part").doesNotContain("profiles come");
+		assertThat(directory).isEmptyDirectory();
 	}
 
 	@Test

@@ -88,7 +88,7 @@ class ServerOptionsMapperTests {
 				new Case("cluster.state", "existing", true, peers(PeerOptions::existing), others),
 				new Case("cluster.election-timeout", "2s", Duration.ofSeconds(2), peers(PeerOptions::electionTimeout),
 						others),
-				new Case("cluster.heartbeat-interval", "50", Duration.ofMillis(50),
+				new Case("cluster.heartbeat-interval", "50ms", Duration.ofMillis(50),
 						peers(PeerOptions::heartbeatInterval), others),
 				new Case("cluster.start-with-majority", "true", true, peers(PeerOptions::startWithMajority),
 						Map.of("name", "a", "store.data-dir", "d", "cluster.members",
@@ -143,12 +143,12 @@ class ServerOptionsMapperTests {
 				new Case("grpc.transport", "nio", PortTransport.NIO, port((port) -> port.transport())),
 				new Case("grpc.event-loop-threads", "3", 3, port((port) -> port.eventLoopThreads())),
 				new Case("grpc.reflection", "true", true, port(PortOptions::reflection)),
-				new Case("grpc.keepalive.permit.time", "1", Duration.ofSeconds(1),
+				new Case("grpc.keepalive.permit.time", "1s", Duration.ofSeconds(1),
 						port((port) -> port.keepalive().permitTime())),
 				new Case("grpc.keepalive.permit.without-calls", "false", false,
 						port((port) -> port.keepalive().permitWithoutCalls())),
-				new Case("grpc.keepalive.time", "60", Duration.ofMinutes(1), port((port) -> port.keepalive().time())),
-				new Case("grpc.keepalive.timeout", "9", Duration.ofSeconds(9),
+				new Case("grpc.keepalive.time", "60s", Duration.ofMinutes(1), port((port) -> port.keepalive().time())),
+				new Case("grpc.keepalive.timeout", "9s", Duration.ofSeconds(9),
 						port((port) -> port.keepalive().timeout())));
 	}
 
@@ -171,7 +171,7 @@ class ServerOptionsMapperTests {
 		return List.of(new Case("tls.auto", "true", true, (options) -> options.port().tls() != null),
 				new Case("auth.token", "jwt,sign-method=HS256,priv-key=pom.xml",
 						"jwt,sign-method=HS256,priv-key=pom.xml", (options) -> options.auth().token()),
-				new Case("auth.token-time-to-live", "30", Duration.ofSeconds(30),
+				new Case("auth.token-time-to-live", "30s", Duration.ofSeconds(30),
 						(options) -> options.auth().tokenTimeToLive()),
 				new Case("auth.bcrypt-cost", "12", 12, (options) -> options.auth().bcryptCost()),
 				new Case("store.data-dir", "d", Path.of("d"), (options) -> options.store().dataDirectory()),
@@ -195,19 +195,19 @@ class ServerOptionsMapperTests {
 						(options) -> options.compactionPolicy(), Map.of("compaction.retention", "30")),
 				new Case("compaction.retention", "30m", new CompactionPolicy.Periodic(Duration.ofMinutes(30)),
 						(options) -> options.compactionPolicy()),
-				new Case("watch.progress-notify-interval", "2", Duration.ofSeconds(2),
+				new Case("watch.progress-notify-interval", "2s", Duration.ofSeconds(2),
 						KvServerOptions::watchProgressNotifyInterval),
 				new Case("store.fsync", "never", SyncPolicy.NEVER, (options) -> options.sync()),
-				new Case("store.fsync-interval", "7", new SyncPolicy.Interval(Duration.ofMillis(7), 10_000),
+				new Case("store.fsync-interval", "7ms", new SyncPolicy.Interval(Duration.ofMillis(7), 10_000),
 						(options) -> options.sync(), Map.of("store.fsync", "interval")),
 				new Case("lease.checkpoint", "false", false, KvServerOptions::leaseCheckpoint),
 				new Case("election.enabled", "false", false, (options) -> options.electionService()),
 				new Case("lock.enabled", "false", false, (options) -> options.lockService()),
-				new Case("warnings.apply-duration", "7", Duration.ofMillis(7), (options) -> options.slowApply()),
-				new Case("warnings.request-duration", "7", Duration.ofMillis(7), (options) -> options.slowCall()),
+				new Case("warnings.apply-duration", "7ms", Duration.ofMillis(7), (options) -> options.slowApply()),
+				new Case("warnings.request-duration", "7ms", Duration.ofMillis(7), (options) -> options.slowCall()),
 				new Case("on-failure", "stay", FailurePolicy.STAY, KvServerOptions::onFailure),
-				new Case("lifecycle.recovery-timeout", "7", Duration.ofSeconds(7), KvServerOptions::recoveryTimeout),
-				new Case("lifecycle.shutdown-grace", "1", Duration.ofSeconds(1), KvServerOptions::shutdownGrace));
+				new Case("lifecycle.recovery-timeout", "7s", Duration.ofSeconds(7), KvServerOptions::recoveryTimeout),
+				new Case("lifecycle.shutdown-grace", "1s", Duration.ofSeconds(1), KvServerOptions::shutdownGrace));
 	}
 
 	@ParameterizedTest

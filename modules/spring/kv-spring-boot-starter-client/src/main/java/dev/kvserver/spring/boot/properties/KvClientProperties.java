@@ -1,7 +1,6 @@
 package dev.kvserver.spring.boot.properties;
 
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -10,7 +9,6 @@ import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
 
@@ -50,13 +48,11 @@ public class KvClientProperties implements KvPropertyGroup {
 	/**
 	 * Time to wait for a connection to a server.
 	 */
-	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration connectTimeout = Duration.ofSeconds(5);
 
 	/**
 	 * Time to wait for the response to a request.
 	 */
-	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration requestTimeout = Duration.ofSeconds(5);
 
 	private final Keepalive keepalive = new Keepalive();
@@ -226,13 +222,11 @@ public class KvClientProperties implements KvPropertyGroup {
 		 * Time without traffic after which the client pings the server. Must be at least
 		 * 10s.
 		 */
-		@DurationUnit(ChronoUnit.SECONDS)
 		private Duration time = Duration.ofSeconds(30);
 
 		/**
 		 * Time to wait for the response to a ping before the connection is closed.
 		 */
-		@DurationUnit(ChronoUnit.SECONDS)
 		private Duration timeout = Duration.ofSeconds(10);
 
 		/**
@@ -281,13 +275,11 @@ public class KvClientProperties implements KvPropertyGroup {
 		 * Time to wait before the first retry of a read, a watch or a connection. Doubled
 		 * for each further retry.
 		 */
-		@DurationUnit(ChronoUnit.MILLIS)
 		private Duration backoff = Duration.ofMillis(100);
 
 		/**
 		 * Maximum time to wait before a retry.
 		 */
-		@DurationUnit(ChronoUnit.SECONDS)
 		private Duration maxBackoff = Duration.ofSeconds(3);
 
 		public int getMaxAttempts() {

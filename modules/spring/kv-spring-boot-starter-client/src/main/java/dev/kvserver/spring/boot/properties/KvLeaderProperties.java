@@ -1,13 +1,11 @@
 package dev.kvserver.spring.boot.properties;
 
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 
 import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.StringUtils;
 
 /**
@@ -25,7 +23,6 @@ public class KvLeaderProperties implements KvPropertyGroup {
 	 * Time after which another instance becomes the leader if the leader has failed. A
 	 * leader that cannot reach the server gives up the leadership after 90% of this time.
 	 */
-	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration timeToLive = Duration.ofSeconds(10);
 
 	/**
@@ -39,7 +36,6 @@ public class KvLeaderProperties implements KvPropertyGroup {
 	 * Time to wait for the leader's running work before handing over the leadership, for
 	 * example at shutdown. Work that takes longer is interrupted.
 	 */
-	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration handOverTimeout = Duration.ofSeconds(20);
 
 	public String getPrefix() {

@@ -1,12 +1,10 @@
 package dev.kvserver.spring.boot.properties;
 
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 
 import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.convert.DurationUnit;
 
 /**
  * Configuration properties of locks.
@@ -23,7 +21,6 @@ public class KvLockProperties implements KvPropertyGroup {
 	 * Time after which a lock or a permit is released if its holder has failed. A holder
 	 * that cannot reach the server loses the lock or permit after 90% of this time.
 	 */
-	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration timeToLive = Duration.ofSeconds(10);
 
 	public String getPrefix() {

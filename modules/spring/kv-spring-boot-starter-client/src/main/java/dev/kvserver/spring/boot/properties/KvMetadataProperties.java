@@ -1,13 +1,11 @@
 package dev.kvserver.spring.boot.properties;
 
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 
 import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.convert.DurationUnit;
 
 /**
  * Configuration properties of the metadata store for Spring Integration.
@@ -25,7 +23,6 @@ public class KvMetadataProperties implements KvPropertyGroup {
 	 * Time to live of a metadata store entry, counted from its last write. By default,
 	 * entries do not expire.
 	 */
-	@DurationUnit(ChronoUnit.SECONDS)
 	private @Nullable Duration timeToLive;
 
 	public String getPrefix() {

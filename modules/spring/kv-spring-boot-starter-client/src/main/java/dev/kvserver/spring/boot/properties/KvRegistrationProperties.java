@@ -1,7 +1,6 @@
 package dev.kvserver.spring.boot.properties;
 
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -9,7 +8,6 @@ import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.StringUtils;
 
 /**
@@ -41,14 +39,12 @@ public class KvRegistrationProperties implements KvPropertyGroup {
 	/**
 	 * Time after which a failed instance is removed.
 	 */
-	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration timeToLive = Duration.ofSeconds(10);
 
 	/**
 	 * Time to continue serving at shutdown after the registration was removed, so that
 	 * clients can notice the removal.
 	 */
-	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration drainDelay = Duration.ofSeconds(1);
 
 	/**

@@ -37,6 +37,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
+import org.springframework.cloud.context.encrypt.EncryptorFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.io.ClassPathResource;
@@ -249,6 +250,17 @@ class SharedDatabaseTests {
 			.registerSingleton("details", new Login(postgres.url("postgres"), Postgres.USER, Postgres.PASSWORD))),
 				"spring.config.import=kv:"))
 			.withStackTraceContaining("The database has changed");
+	}
+
+	@Test
+	void importDecryptsThePasswordOfTheDatabase() {
+		client(start()).put("config/shop/greeting", "hello");
+		String password = "password={cipher}" + new EncryptorFactory().create("key").encrypt(Postgres.PASSWORD);
+		for (String owner : List.of("spring.datasource.", "kv.server.store.jdbc.")) {
+			ApplicationContext shop = start("spring.config.import=kv:", "kv.config.allow=greeting", "encrypt.key=key",
+					owner + password);
+			assertThat(shop.getEnvironment().getProperty("greeting")).isEqualTo("hello");
+		}
 	}
 
 	@Test

@@ -8,10 +8,15 @@ import java.util.Map;
 import dev.kvserver.spring.config.KvConfig;
 import dev.kvserver.spring.config.KvConfigs;
 
+import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.SmartApplicationListener;
 
 /** Binds, validates and updates the {@link KvConfig} of each type. Thread-safe. */
-public final class ConfigBindings implements KvConfigs {
+public final class ConfigBindings implements KvConfigs, SmartApplicationListener {
+
+	/** The event is known by name, since this module does not depend on Spring Cloud. */
+	private static final String CLOUD_EVENT = "org.springframework.cloud.context.environment.EnvironmentChangeEvent";
 
 	private final ConfigurableApplicationContext context;
 
@@ -31,6 +36,23 @@ public final class ConfigBindings implements KvConfigs {
 			this.bindings.put(type, binding);
 		}
 		return (KvConfig<T>) binding;
+	}
+
+	@Override
+	public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
+		return type.getName().equals(CLOUD_EVENT);
+	}
+
+	/** Spring Cloud has refreshed the environment, which is now complete. */
+	@Override
+	public void onApplicationEvent(ApplicationEvent event) {
+		update();
+	}
+
+	/** The application's listeners see the new values. */
+	@Override
+	public int getOrder() {
+		return HIGHEST_PRECEDENCE;
 	}
 
 	/** Throws an exception unless the environment is valid for all types. */

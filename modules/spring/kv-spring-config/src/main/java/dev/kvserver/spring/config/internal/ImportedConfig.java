@@ -43,6 +43,7 @@ import dev.kvserver.spring.boot.internal.embedded.BootstrapServer;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.boot.bootstrap.BootstrapContextClosedEvent;
+import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 
@@ -59,11 +60,15 @@ public final class ImportedConfig implements AutoCloseable {
 
 	private static final Log logger = LogFactory.getLog(ImportedConfig.class);
 
-	private static final String UNLESS_OPTIONAL = ", or use 'optional:kv:' to start without it.";
+	private static final String UNLESS_OPTIONAL = ", or use 'optional:kv:' "
+			+ "if the application may also start without it in production.";
 
 	private final ConfigDocuments documents = new ConfigDocuments();
 
 	private final Binder binder;
+
+	/** Decrypts values that Spring Cloud has not yet decrypted in the environment. */
+	private final BindHandler decryption;
 
 	/** The properties of each location, in the order of its sources. Guarded by this. */
 	private final Map<KvConfigDataResource, List<KvPropertySource>> imported = new LinkedHashMap<>();
@@ -113,8 +118,9 @@ public final class ImportedConfig implements AutoCloseable {
 	/** Created on first use. Guarded by this. */
 	private @Nullable BootstrapClient bootstrap;
 
-	ImportedConfig(Binder binder, ImportPolicy policy) {
+	ImportedConfig(Binder binder, BindHandler decryption, ImportPolicy policy) {
 		this.binder = binder;
+		this.decryption = decryption;
 		this.policy = policy;
 	}
 
@@ -179,7 +185,11 @@ public final class ImportedConfig implements AutoCloseable {
 		return changed;
 	}
 
-	private synchronized Set<String> reloadEnvironment() {
+	/**
+	 * Like {@link #reload}, but does not update the typed values. In a refresh by Spring
+	 * Cloud, they must wait until it has also read the files and decrypted the values.
+	 */
+	synchronized Set<String> reloadEnvironment() {
 		if (this.reverting) {
 			return apply(this.keys.accepted());
 		}
@@ -222,6 +232,7 @@ public final class ImportedConfig implements AutoCloseable {
 		List<Map<String, ImportedProperty>> next = permitted(entries, new HashSet<>());
 		try {
 			for (int i = 0; i < next.size(); i++) {
+				next.get(i).replaceAll((name, property) -> property.decrypted(this.decryption));
 				all.get(i).beginTrial(next.get(i));
 			}
 			requireNonNull(this.holders).validate();
@@ -488,7 +499,7 @@ public final class ImportedConfig implements AutoCloseable {
 
 	private synchronized BootstrapClient bootstrap() {
 		if (this.bootstrap == null) {
-			this.bootstrap = new BootstrapClient(this.binder);
+			this.bootstrap = new BootstrapClient(this.binder, this.decryption);
 		}
 		return this.bootstrap;
 	}

@@ -1,8 +1,15 @@
 package dev.kvserver.spring.config.internal;
 
+import java.util.Map;
+
 import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.data.KvEntry;
 
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.origin.OriginTrackedValue;
 
 /**
@@ -16,6 +23,21 @@ record ImportedProperty(String name, OriginTrackedValue value, KvEntry entry) {
 
 	String text() {
 		return this.value.getValue().toString();
+	}
+
+	/** Returns the property as the application will see it. */
+	ImportedProperty decrypted(BindHandler decryption) {
+		Binder binder = new Binder(new MapConfigurationPropertySource(Map.of("value", text())));
+		try {
+			String plain = binder.bind("value", Bindable.of(String.class), decryption).orElseGet(this::text);
+			return plain.equals(text()) ? this
+					: new ImportedProperty(this.name, OriginTrackedValue.of(plain, this.value.getOrigin()), this.entry);
+		}
+		catch (BindException ex) {
+			// The refresh may find the key in the file of a profile. Otherwise it fails,
+			// which undoes the change.
+			return this;
+		}
 	}
 
 	/** Names the property and its key for a message. */

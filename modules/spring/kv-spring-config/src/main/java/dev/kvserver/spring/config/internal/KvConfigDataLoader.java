@@ -53,14 +53,14 @@ final class KvConfigDataLoader implements ConfigDataLoader<KvConfigDataResource>
 	private static void read(ImportedConfig config, boolean required) {
 		while (required && config.awaitMajority()) {
 			try {
-				config.reload();
+				config.reloadEnvironment();
 				return;
 			}
 			catch (MissingConfigException ex) {
 				// The final attempt after the loop reports the failure.
 			}
 		}
-		config.reload();
+		config.reloadEnvironment();
 	}
 
 	private static Options options(PropertySource<?> source) {

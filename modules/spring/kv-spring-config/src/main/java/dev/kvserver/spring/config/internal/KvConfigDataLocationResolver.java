@@ -14,9 +14,12 @@ import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataLocationResolver;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
 import org.springframework.boot.context.config.Profiles;
+import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.annotation.Order;
 import org.springframework.util.StringUtils;
+
+import static java.util.Objects.requireNonNullElse;
 
 /**
  * Resolves {@code kv:} to the configuration of this application, and {@code kv:any/path}
@@ -48,12 +51,15 @@ final class KvConfigDataLocationResolver implements ConfigDataLocationResolver<K
 	public List<KvConfigDataResource> resolveProfileSpecific(ConfigDataLocationResolverContext context,
 			ConfigDataLocation location, Profiles profiles) {
 		Binder binder = context.getBinder();
-		KvConfigProperties properties = KvBindHandler.bindOrCreate(binder, "kv.config", KvConfigProperties.class);
+		BindHandler decryption = requireNonNullElse(context.getBootstrapContext().getOrElse(BindHandler.class, null),
+				BindHandler.DEFAULT);
+		KvConfigProperties properties = KvBindHandler.bindForImport(binder, decryption, "kv.config",
+				KvConfigProperties.class, "");
 		DocumentActivation activation = DocumentActivation.of(profiles.getAccepted(), binder);
 		if (!properties.isEnabled()) {
 			return List.of(new KvConfigDataResource(List.of(), activation, true));
 		}
-		register(context.getBootstrapContext(), binder, properties);
+		register(context.getBootstrapContext(), binder, decryption, properties);
 		List<ConfigSource> sources = new ArrayList<>();
 		Set<String> names = names(location.getNonPrefixedValue(PREFIX), properties, binder);
 		names.forEach((name) -> sources.add(new ConfigSource(name, null, properties.getFormat())));
@@ -81,9 +87,10 @@ final class KvConfigDataLocationResolver implements ConfigDataLocationResolver<K
 	/**
 	 * Registers the imported configuration, unless this is a refresh of the application.
 	 */
-	private static void register(ConfigurableBootstrapContext context, Binder binder, KvConfigProperties properties) {
+	private static void register(ConfigurableBootstrapContext context, Binder binder, BindHandler decryption,
+			KvConfigProperties properties) {
 		if (!context.isRegistered(ImportedConfig.class)) {
-			ImportedConfig config = new ImportedConfig(binder, new ImportPolicy(properties));
+			ImportedConfig config = new ImportedConfig(binder, decryption, new ImportPolicy(properties));
 			context.register(ImportedConfig.class, InstanceSupplier.of(config));
 			context.addCloseListener(config::register);
 		}

@@ -78,6 +78,12 @@ class KvConfigFailureTests {
 	}
 
 	@Test
+	void placeholderThatTheImportNeedsSaysThatProfilesComeTooLate(CapturedOutput output) {
+		assertThatItDoesNotStart(withoutServer(IMPORT, "kv.client.namespace=${region}/"));
+		assertThat(output).contains("'region'").contains("the files of profiles come too late");
+	}
+
+	@Test
 	void documentThatCannotBeReadIsNotPrinted(CapturedOutput output) {
 		try (RemoteServer server = new RemoteServer(null)) {
 			server.server()

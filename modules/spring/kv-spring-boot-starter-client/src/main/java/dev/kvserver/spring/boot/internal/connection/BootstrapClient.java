@@ -12,6 +12,8 @@ import dev.kvserver.spring.boot.properties.KvClientProperties;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.ssl.PropertiesSslBundle;
 import org.springframework.boot.autoconfigure.ssl.SslProperties;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundles;
@@ -21,6 +23,9 @@ import org.springframework.boot.ssl.SslBundles;
  * thread-safe.
  */
 public final class BootstrapClient implements AutoCloseable {
+
+	/** The properties that do not say which keys are read, or from where. */
+	private static final String DISPENSABLE = "kv\\.client\\.(?!endpoints|namespace|username|password|tls).+";
 
 	private final DefaultSslBundleRegistry bundles;
 
@@ -37,16 +42,18 @@ public final class BootstrapClient implements AutoCloseable {
 	 * Creates the client, and opens the embedded server if it has a data directory. Does
 	 * not wait for a connection.
 	 * @param binder binds the properties
+	 * @param decryption decrypts their values
 	 */
-	public BootstrapClient(Binder binder) {
-		KvClientProperties properties = KvBindHandler.bindOrCreate(binder, "kv.client", KvClientProperties.class);
-		this.bundles = bundles(binder);
+	public BootstrapClient(Binder binder, BindHandler decryption) {
+		KvClientProperties properties = KvBindHandler.bindForImport(binder, decryption, "kv.client",
+				KvClientProperties.class, DISPENSABLE);
+		this.bundles = bundles(binder, decryption);
 		BootstrapServer.Provider provider = BootstrapServer.Provider.find();
 		boolean local = properties.getEndpoints().isEmpty() && (provider == null || ServerMode.of(binder).hasServer());
 		this.source = new ClientFactory(properties, new PropertiesKvConnectionDetails(properties, this.bundles),
 				this.bundles);
 		this.endpoints = local ? List.of() : this.source.endpoints();
-		this.server = (local && provider != null) ? provider.open(binder, this.bundles) : null;
+		this.server = (local && provider != null) ? provider.open(binder, decryption, this.bundles) : null;
 		if (this.server != null) {
 			this.client = this.source.client(this.server.store()).build();
 		}
@@ -56,9 +63,10 @@ public final class BootstrapClient implements AutoCloseable {
 		}
 	}
 
-	private static DefaultSslBundleRegistry bundles(Binder binder) {
+	private static DefaultSslBundleRegistry bundles(Binder binder, BindHandler decryption) {
 		DefaultSslBundleRegistry registry = new DefaultSslBundleRegistry();
-		SslProperties.Bundles bundles = binder.bindOrCreate("spring.ssl", SslProperties.class).getBundle();
+		SslProperties.Bundles bundles = binder.bindOrCreate("spring.ssl", Bindable.of(SslProperties.class), decryption)
+			.getBundle();
 		bundles.getPem().forEach((name, pem) -> registry.registerBundle(name, PropertiesSslBundle.get(pem)));
 		bundles.getJks().forEach((name, jks) -> registry.registerBundle(name, PropertiesSslBundle.get(jks)));
 		return registry;

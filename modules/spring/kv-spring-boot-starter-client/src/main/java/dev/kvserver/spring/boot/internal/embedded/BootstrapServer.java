@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.internal.embedded;
 
 import dev.kvserver.api.KvStore;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.core.io.support.SpringFactoriesLoader;
@@ -61,7 +62,7 @@ public interface BootstrapServer extends AutoCloseable {
 		}
 
 		/** Opens the server without a port, unless it cannot have any data yet. */
-		@Nullable BootstrapServer open(Binder binder, SslBundles bundles);
+		@Nullable BootstrapServer open(Binder binder, BindHandler decryption, SslBundles bundles);
 
 	}
 

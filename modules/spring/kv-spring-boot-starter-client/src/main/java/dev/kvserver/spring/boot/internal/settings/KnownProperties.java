@@ -50,6 +50,9 @@ public final class KnownProperties {
 	/** Maps and lists of objects, with the names of the properties of an object. */
 	private final Map<ConfigurationPropertyName, List<String>> containers = new HashMap<>();
 
+	/** All maps, whose keys are names that users choose. */
+	private final Set<ConfigurationPropertyName> keyed = new HashSet<>();
+
 	public KnownProperties() {
 		for (KvPropertyGroup group : SpringFactoriesLoader.loadFactories(KvPropertyGroup.class,
 				KnownProperties.class.getClassLoader())) {
@@ -83,6 +86,9 @@ public final class KnownProperties {
 			.filter((property) -> property.getWriteMethod() != null)
 			.map((property) -> DataObjectPropertyName.toDashedForm(property.getName()))
 			.toList();
+		if (map) {
+			this.keyed.add(name);
+		}
 		if (!properties.isEmpty()) {
 			this.containers.put(name, properties);
 		}
@@ -129,6 +135,18 @@ public final class KnownProperties {
 			}
 		}
 		return null;
+	}
+
+	/**
+	 * Whether the key of a map is a number or a boolean in brackets, as Spring writes it
+	 * if YAML has not read it as text.
+	 */
+	boolean hasConvertedKey(ConfigurationPropertyName name) {
+		return this.keyed.stream()
+			.filter((map) -> map.isAncestorOf(name))
+			.map((map) -> name.chop(map.getNumberOfElements() + 1))
+			.anyMatch((entry) -> entry.isLastElementIndexed()
+					&& entry.getLastElement(Form.ORIGINAL).matches("0|-?[1-9]\\d*|true|false"));
 	}
 
 	private static boolean isKept(String key) {

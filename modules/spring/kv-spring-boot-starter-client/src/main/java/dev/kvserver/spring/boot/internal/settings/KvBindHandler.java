@@ -32,15 +32,14 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.context.annotation.Role;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.convert.ConverterNotFoundException;
-import org.springframework.format.annotation.DurationFormat;
-import org.springframework.format.datetime.standard.DurationFormatterUtils;
 import org.springframework.util.Assert;
+import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Applies the {@link ValueRules} while Spring binds our properties. Beans get it from the
- * {@link Advisor}, and all other code reads a {@code kv} property with the static
- * methods. An instance serves one binding.
+ * Applies the {@link SourceRules} and the {@link ValueRules} while Spring binds our
+ * properties. Beans get it from the {@link Advisor}, and all other code reads a
+ * {@code kv} property with the static methods. An instance serves one binding.
  */
 public final class KvBindHandler extends AbstractBindHandler {
 
@@ -54,11 +53,12 @@ public final class KvBindHandler extends AbstractBindHandler {
 	 * A training run usually has no variables of the deployment. A failure within the
 	 * users is also one of {@code kv.server}, which must not be left unbound.
 	 */
-	private static final String OPTIONAL_IN_TRAINING = "kv\\.(?!server$|server\\.auth).*";
+	private static final String OPTIONAL_IN_TRAINING = "kv\\.(?!server$|server\\.(auth|mode)).*";
 
 	private static final Set<String> DECLARATIONS = Set.of("kv.server.auth.users", "kv.server.auth.roles");
 
-	private final boolean withDeclarations;
+	/** Null unless the properties are read to import configuration. */
+	private final @Nullable Import early;
 
 	/** Whether the object is ours. Properties of the application are left alone. */
 	private boolean applies;
@@ -66,10 +66,10 @@ public final class KvBindHandler extends AbstractBindHandler {
 	/** All sources. Within a list, the context only has the source of that list. */
 	private Iterable<ConfigurationPropertySource> sources = List.of();
 
-	private KvBindHandler(BindHandler parent, boolean applies, boolean withDeclarations) {
+	private KvBindHandler(BindHandler parent, boolean applies, @Nullable Import early) {
 		super(parent);
 		this.applies = applies;
-		this.withDeclarations = withDeclarations;
+		this.early = early;
 	}
 
 	/**
@@ -77,17 +77,32 @@ public final class KvBindHandler extends AbstractBindHandler {
 	 * @throws InvalidPropertiesException if the value breaks a rule
 	 */
 	public static <T> BindResult<T> bind(Binder binder, String name, Class<T> type) {
-		return unwrapping(() -> binder.bind(name, Bindable.of(type), new KvBindHandler(DEFAULT, true, true)));
+		return unwrapping(() -> binder.bind(name, Bindable.of(type), new KvBindHandler(DEFAULT, true, null)));
 	}
 
 	/** Like {@link #bind}, for a group of properties. */
 	public static <T> T bindOrCreate(Binder binder, String name, Class<T> type) {
-		return unwrapping(() -> binder.bindOrCreate(name, Bindable.of(type), new KvBindHandler(DEFAULT, true, true)));
+		return unwrapping(() -> binder.bindOrCreate(name, Bindable.of(type), new KvBindHandler(DEFAULT, true, null)));
 	}
 
-	/** Like {@link #bindOrCreate}, but ignores the declared users and roles. */
-	public static <T> T bindWithoutUsers(Binder binder, String name, Class<T> type) {
-		return unwrapping(() -> binder.bindOrCreate(name, Bindable.of(type), new KvBindHandler(DEFAULT, true, false)));
+	/**
+	 * Like {@link #bindOrCreate}, while configuration is imported. The files of profiles
+	 * have not been read yet, and the declared users and roles are ignored.
+	 * @param decryption the handler of the bootstrap context, with which libraries
+	 * decrypt values until they have processed the environment
+	 * @param dispensable a regular expression for the properties that the import can do
+	 * without. They stay unset if a placeholder has no value yet
+	 */
+	public static <T> T bindForImport(Binder binder, BindHandler decryption, String name, Class<T> type,
+			String dispensable) {
+		try {
+			return unwrapping(() -> binder.bindOrCreate(name, Bindable.of(type),
+					new KvBindHandler(decryption, true, new Import(decryption, dispensable))));
+		}
+		catch (ValueRules.UnresolvedException ex) {
+			throw new InvalidPropertiesException(ex.problem(), ex.action()
+					+ " The import of configuration needs this property, so the files of profiles come too late.");
+		}
 	}
 
 	private static <T> T unwrapping(Supplier<T> binding) {
@@ -110,18 +125,27 @@ public final class KvBindHandler extends AbstractBindHandler {
 			return super.onStart(name, target, context);
 		}
 		// Without authentication, the variables of the passwords do not have to be set.
-		if (DECLARATIONS.contains(name.toString()) && !(this.withDeclarations
+		if (DECLARATIONS.contains(name.toString()) && !(this.early == null
 				&& bind(context.getBinder(), "kv.server.auth.enabled", Boolean.class).orElseGet(() -> true))) {
 			return null;
+		}
+		if (isValue(type) || type == List.class) {
+			// Code may read a single property as text, only to see whether it is set.
+			Class<?> declared = (context.getDepth() == 0 && type == String.class) ? Object.class : type;
+			new SourceRules(name, declared, this.sources).check(context.getSources());
 		}
 		if (type == List.class) {
 			// Hide the default, which the binder would clear for an empty value.
 			return super.onStart(name, Bindable.<T>of(target.getType()).withAnnotations(target.getAnnotations()),
 					context);
 		}
-		boolean emptySection = !BeanUtils.isSimpleValueType(type) && type != DataSize.class && isBlank(name, context);
+		boolean emptySection = !isValue(type) && isBlank(name, context);
 		return super.onStart(name,
 				emptySection ? target.withBindRestrictions(BindRestriction.NO_DIRECT_PROPERTY) : target, context);
+	}
+
+	private static boolean isValue(Class<?> type) {
+		return BeanUtils.isSimpleValueType(type) || type == DataSize.class || type == Duration.class;
 	}
 
 	private static boolean isBlank(ConfigurationPropertyName name, BindContext context) {
@@ -131,8 +155,24 @@ public final class KvBindHandler extends AbstractBindHandler {
 	@Override
 	public @Nullable Object onSuccess(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
 			Object result) {
+		if (this.early != null) {
+			// The rules apply to the plain text, which beans get from the environment.
+			Object plain = decrypted(name, target, context, result);
+			return (plain != null) ? clean(name, context, plain) : null;
+		}
 		Object value = this.applies ? clean(name, context, result) : result;
 		return (value != null) ? super.onSuccess(name, target, context, value) : null;
+	}
+
+	private @Nullable Object decrypted(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
+			Object result) {
+		// A list that is encrypted as a whole has been bound as a single item.
+		if (result instanceof List<?> items && items.size() == 1 && items.getFirst() instanceof String item
+				&& super.onSuccess(name, Bindable.of(String.class), context, item) instanceof String plain
+				&& !plain.equals(item)) {
+			return List.of(StringUtils.commaDelimitedListToStringArray(plain));
+		}
+		return super.onSuccess(name, target, context, result);
 	}
 
 	private @Nullable Object clean(ConfigurationPropertyName name, BindContext context, Object result) {
@@ -187,7 +227,7 @@ public final class KvBindHandler extends AbstractBindHandler {
 			Object entry = entries.get(key);
 			if (entry != null && !(entry instanceof String) && !plain.equals(key) && entries.remove(plain) != null) {
 				binder.bind(name.append("[" + plain + "]"), Bindable.ofInstance(entry),
-						new KvBindHandler(DEFAULT, true, true));
+						new KvBindHandler(DEFAULT, true, null));
 			}
 		}
 		return entries;
@@ -204,16 +244,16 @@ public final class KvBindHandler extends AbstractBindHandler {
 		}
 		catch (ValueRules.UnresolvedException | BindException ex) {
 			if (NestedExceptionUtils.getMostSpecificCause(ex) instanceof ValueRules.UnresolvedException && !isItem(name)
-					&& name.toString().matches(optionalVariables(context.getBinder()))) {
+					&& isOptional(name.toString(), context.getBinder())) {
 				return null;
 			}
 			throw ex;
 		}
 	}
 
-	private static String optionalVariables(Binder binder) {
-		return TrainingRun.isActive() ? OPTIONAL_IN_TRAINING
-				: binder.bind(OPTIONAL_VARIABLES, String.class).orElseGet(() -> "");
+	private boolean isOptional(String name, Binder binder) {
+		return (this.early != null && name.matches(this.early.dispensable())) || name.matches(TrainingRun.isActive()
+				? OPTIONAL_IN_TRAINING : binder.bind(OPTIONAL_VARIABLES, String.class).orElseGet(() -> ""));
 	}
 
 	private static boolean isItem(ConfigurationPropertyName name) {
@@ -223,8 +263,9 @@ public final class KvBindHandler extends AbstractBindHandler {
 	/** Returns a clean text for the binder, which could not convert the original one. */
 	private @Nullable Object convertible(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
 			Exception error) throws Exception {
+		BindHandler decryption = (this.early != null) ? this.early.decryption() : DEFAULT;
 		String text = (error instanceof BindException || error instanceof InvalidPropertiesException) ? null
-				: context.getBinder().bind(name, Bindable.of(String.class)).orElse(null);
+				: context.getBinder().bind(name, Bindable.of(String.class), decryption).orElse(null);
 		if (text != null && text.isBlank()) {
 			return null;
 		}
@@ -237,7 +278,7 @@ public final class KvBindHandler extends AbstractBindHandler {
 		if (type == DataSize.class) {
 			return converted(name, clean, KvBindHandler::size);
 		}
-		return (type == Duration.class && !clean.matches("[+-]?\\d+")) ? converted(name, clean, KvBindHandler::duration)
+		return (type == Duration.class && !clean.matches("[+-]?\\d+")) ? converted(name, clean, Durations::parse)
 				: clean;
 	}
 
@@ -253,20 +294,7 @@ public final class KvBindHandler extends AbstractBindHandler {
 		return size;
 	}
 
-	/**
-	 * Parses a duration such as {@code 1h30m}, or any other that Spring can parse.
-	 * @throws IllegalArgumentException with the spelling to use
-	 */
-	public static Duration duration(String text) {
-		try {
-			// Spring takes a sign alone for zero, which is what ${NAME:-} results in.
-			Assert.isTrue(text.chars().anyMatch(Character::isDigit), "It has no number");
-			return DurationFormatterUtils.detectAndParse(text, DurationFormat.Unit.SECONDS);
-		}
-		catch (IllegalArgumentException ex) {
-			throw new IllegalArgumentException(
-					"Use whole numbers with the units ms, s, m, h or d, such as 500ms or 1h30m", ex);
-		}
+	private record Import(BindHandler decryption, String dispensable) {
 	}
 
 	/** Adds the handler to the binding of each {@link KvPropertyGroup} bean. */
@@ -275,7 +303,7 @@ public final class KvBindHandler extends AbstractBindHandler {
 
 		@Override
 		public BindHandler apply(BindHandler handler) {
-			return new KvBindHandler(handler, false, true);
+			return new KvBindHandler(handler, false, null);
 		}
 
 	}

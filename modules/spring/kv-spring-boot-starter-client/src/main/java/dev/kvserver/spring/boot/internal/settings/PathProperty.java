@@ -49,6 +49,9 @@ public final class PathProperty {
 		Assert.isTrue(!path.matches("(?s)[\"'\\p{Pi}].*"),
 				"It has quotes, which would be part of the name. Remove them, since Docker's --env-file "
 						+ "and properties files pass them on");
+		Assert.isTrue(!ValueRules.COMMENT.matcher(path).find(),
+				"It has a comment, which would be part of the name. Move it to a line of its own. If '#' is "
+						+ "part of a name, use a 'file:' URL with '%23' in its place");
 		Assert.isTrue(!path.matches("(?s)[~$%].*"),
 				() -> "It starts with '" + path.charAt(0) + "', which only a shell expands. Use the full path, or a "
 						+ "placeholder such as ${user.home}. If the character is part of a name, put './' in front");

@@ -33,7 +33,7 @@ public enum ServerMode {
 	 * @throws InvalidPropertiesException if the value is not a mode
 	 */
 	public static ServerMode of(Binder binder) {
-		String value = binder.bind(PROPERTY, String.class).orElseGet(() -> "").strip();
+		String value = KvBindHandler.bind(binder, PROPERTY, String.class).orElseGet(() -> "");
 		try {
 			return value.isEmpty() ? EMBEDDED : valueOf(value.toUpperCase(Locale.ROOT));
 		}

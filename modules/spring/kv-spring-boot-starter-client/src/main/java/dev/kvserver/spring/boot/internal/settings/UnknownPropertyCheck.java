@@ -27,6 +27,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.boot.env.ConfigTreePropertySource;
 import org.springframework.boot.origin.Origin;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.Environment;
@@ -65,7 +66,53 @@ public final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 			if (source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource variables) {
 				warn(variables, known, objects);
 			}
+			else if (source.getUnderlyingSource() instanceof EnumerablePropertySource<?> properties) {
+				checkMisplacedVariables(properties, sources, known, objects);
+			}
 		}
+	}
+
+	/**
+	 * Spring only maps a name such as {@code KV_SERVER_NAME} to its property if it is an
+	 * environment variable. A file of variables only causes a warning, since it may also
+	 * be meant for Compose or for the placeholders of another profile.
+	 */
+	private static void checkMisplacedVariables(EnumerablePropertySource<?> properties,
+			Iterable<ConfigurationPropertySource> sources, KnownProperties known,
+			Collection<ConfigurationPropertyName> objects) {
+		for (String name : properties.getPropertyNames()) {
+			if (name.startsWith("KV_") && isVariable(name, known, objects) && !isUsed(name, sources)) {
+				String problem = "'" + name + "' in " + properties.getName()
+						+ " has no effect, since only an environment variable can have such a name.";
+				String action = "Give it the name of its property, with dots and in lower case, or refer to it with "
+						+ "the placeholder '${" + name + "}'.";
+				if (properties instanceof ConfigTreePropertySource) {
+					throw new InvalidPropertiesException(problem, action);
+				}
+				logger.warn(problem + " " + action);
+			}
+		}
+	}
+
+	/** Whether a name is also an environment variable, or occurs in a placeholder. */
+	private static boolean isUsed(String name, Iterable<ConfigurationPropertySource> sources) {
+		Pattern placeholder = Pattern.compile(Pattern.quote("${" + name) + "[:}]");
+		for (ConfigurationPropertySource source : sources) {
+			if (source.getUnderlyingSource() instanceof EnumerablePropertySource<?> properties
+					&& !(properties instanceof ConfigTreePropertySource)
+					&& ((properties instanceof SystemEnvironmentPropertySource && properties.containsProperty(name))
+							|| Stream.of(properties.getPropertyNames())
+								.anyMatch((each) -> placeholder.matcher(String.valueOf(properties.getProperty(each)))
+									.find()))) {
+				return true;
+			}
+		}
+		return false;
+	}
+
+	private static boolean isVariable(String name, KnownProperties known,
+			Collection<ConfigurationPropertyName> objects) {
+		return known.containsVariable(name.replaceFirst("_\\d+_?$", ""), objects);
 	}
 
 	private static void rejectServerProperties(ConfigurationPropertySource source) {
@@ -113,6 +160,11 @@ public final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 			if (source instanceof IterableConfigurationPropertySource properties
 					&& !(source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource)) {
 				requireUnchangedKeys(source, known);
+				if (Sources.isYaml(source)) {
+					properties.stream()
+						.filter(known::hasConvertedKey)
+						.forEach(UnknownPropertyCheck::rejectConvertedKey);
+				}
 				properties.stream()
 					.filter((name) -> isUnknown(name, known) && !isEmptySection(name, source, known))
 					.map((name) -> new UnknownPropertyException.Unknown(name.toString(), known.nearest(name),
@@ -140,6 +192,12 @@ public final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 				}
 			}
 		}
+	}
+
+	private static void rejectConvertedKey(ConfigurationPropertyName name) {
+		throw new InvalidPropertiesException(
+				"The name in brackets in '" + name + "' was read as a number or a boolean, which can change it.",
+				"Put that name in quotes, without brackets, as in \"007\".");
 	}
 
 	private static boolean isEmptySection(ConfigurationPropertyName name, ConfigurationPropertySource source,
@@ -180,7 +238,7 @@ public final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 			Collection<ConfigurationPropertyName> objects) {
 		for (String name : variables.getPropertyNames()) {
 			if (isKvProperty(name, known) && !KUBERNETES_VARIABLE.matcher(name).matches()
-					&& !known.containsVariable(name.replaceFirst("_\\d+_?$", ""), objects)) {
+					&& !isVariable(name, known, objects)) {
 				logger.warn("The environment variable " + name
 						+ " does not correspond to a property of the KV server. The nearest is '" + known.nearest(name)
 						+ "'");

@@ -4,14 +4,9 @@ import java.util.regex.Pattern;
 
 import dev.kvserver.api.internal.SavedText;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
-import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
-import org.springframework.boot.env.OriginTrackedMapPropertySource;
-import org.springframework.core.env.PropertySource;
-import org.springframework.util.PlaceholderResolutionException;
-import org.springframework.util.PropertyPlaceholderHelper;
 
 /**
  * What the text of a property means. Whitespace around a value and a byte order mark are
@@ -39,16 +34,19 @@ final class ValueRules {
 	/** Spaces can be part of a password. */
 	private static final Pattern PASSWORDS = names("*.password");
 
-	private static final Pattern SECRETS = names("*.password", "*.password-hash", "*.secret", "*.previous-secret",
-			"*.previous-secrets", "backup.encryption-keys", "backup.s3.*");
-
 	/** Values may have been encrypted with these secrets. */
 	private static final Pattern ENCRYPTING = names("encryption.*", "cluster.*secret");
 
 	/** Secrets that can be the content of any file. */
 	private static final Pattern ANY_BYTES = names("encryption.previous-secrets", "rate-limit.secret");
 
-	private static final PropertyPlaceholderHelper STRICT = new PropertyPlaceholderHelper("${", "}", ":", '\\', false);
+	/** Any text is valid here. */
+	private static final Pattern FREE_TEXT = names("registration.metadata*");
+
+	private static final Pattern QUOTE = Pattern.compile("^[\"'\\p{Pi}]");
+
+	/** Does not match a name such as {@code Disk #2}. */
+	static final Pattern COMMENT = Pattern.compile("\\s#(?!\\d)");
 
 	private final ConfigurationProperty property;
 
@@ -61,7 +59,7 @@ final class ValueRules {
 	}
 
 	/** Matches names below {@code kv} and their list items. A * stands for any text. */
-	private static Pattern names(String... names) {
+	static Pattern names(String... names) {
 		return Pattern
 			.compile("kv\\.(" + String.join("|", names).replace(".", "\\.").replace("*", ".*") + ")(\\[\\d+])?");
 	}
@@ -78,8 +76,7 @@ final class ValueRules {
 	 */
 	String clean(String text) {
 		requireResolved(text);
-		if (is(SECRETS)) {
-			requireText(this.property.getValue(), this.property.getName().toString());
+		if (isSecret()) {
 			requireUtf8(text);
 		}
 		String unmarked = SavedText.withoutMark(text);
@@ -91,6 +88,10 @@ final class ValueRules {
 			throw invalid("has a space, a line end or a byte order mark at its start or its end",
 					"Remove it. Data that was stored with it stays under the previous name.");
 		}
+		if (!isSecret() && !is(VERBATIM) && !is(FREE_TEXT)) {
+			requireWithout(QUOTE, clean, "has quotes");
+			requireWithout(COMMENT, clean, "has a comment");
+		}
 		return is(VERBATIM) ? text : is(PASSWORDS) ? unmarked.replaceFirst("\r?\n$|\r$", "") : clean;
 	}
 
@@ -99,46 +100,26 @@ final class ValueRules {
 	 * like one that was escaped. Resolving the original value again tells them apart.
 	 */
 	private void requireResolved(String text) {
-		try {
-			if (this.property.getValue() instanceof String original) {
-				STRICT.replacePlaceholders(original, this::find);
-			}
-		}
-		catch (PlaceholderResolutionException ex) {
-			String placeholder = "${" + ex.getPlaceholder() + "}";
-			if (text.contains("${")) {
-				// In a longer secret, the name could be a part of the secret.
-				String name = (!is(SECRETS) || text.equals(placeholder)) ? "'" + ex.getPlaceholder() + "'"
-						: "that it names";
-				throw new UnresolvedException(describe("has a placeholder without a value"),
-						"Set the environment variable or the property " + name
-								+ (is(ENCRYPTING) ? ", outside of the store" : "")
-								+ ". If the text is meant literally, or data was already stored with it, "
-								+ "write '\\${' instead of '${', or '\\\\${' in a properties file.");
-			}
+		String placeholder = text.contains("${") ? new Placeholders(this.property, this.sources).unresolved() : null;
+		if (placeholder != null) {
+			// In a longer secret, the name could be a part of the secret.
+			String name = (!isSecret() || text.equals("${" + placeholder + "}")) ? "'" + placeholder + "'"
+					: "that it names";
+			throw new UnresolvedException(describe("has a placeholder without a value"),
+					"Set the environment variable or the property " + name
+							+ (is(ENCRYPTING) ? ", outside of the store" : "")
+							+ ". If the text is meant literally, or data was already stored with it, "
+							+ "write '\\${' instead of '${', or '\\\\${' in a properties file.");
 		}
 	}
 
-	private @Nullable String find(String name) {
-		for (ConfigurationPropertySource source : this.sources) {
-			Object value = (source.getUnderlyingSource() instanceof PropertySource<?> values) ? values.getProperty(name)
-					: null;
-			if (value != null) {
-				if (is(SECRETS) && source.getUnderlyingSource() instanceof OriginTrackedMapPropertySource) {
-					requireText(value, name);
-				}
-				return value.toString();
-			}
-		}
-		return null;
-	}
-
-	/** YAML reads 012345 as 5349, and 'on' as true. The original text is lost. */
-	private void requireText(Object value, String name) {
-		if (value instanceof Number || value instanceof Boolean) {
-			throw invalid(
-					"was read as a " + ((value instanceof Number) ? "number" : "boolean") + ", which can change it",
-					"Put the value of '" + name + "' in quotes.");
+	/** YAML removes quotes and comments itself, so any that it leaves are meant. */
+	private void requireWithout(Pattern trace, String text, String problem) {
+		if (trace.matcher(text).find() && !(Sources.isYaml(this.property.getSource())
+				&& trace.matcher(this.property.getValue().toString()).find())) {
+			throw invalid(problem + ", which would be part of its value",
+					"Remove that part, since Docker's --env-file and properties files pass it on. If it is meant, "
+							+ "or data was already stored with it, write the whole value as a string in a YAML file.");
 		}
 	}
 
@@ -151,6 +132,10 @@ final class ValueRules {
 									+ "provide an unchanged copy of the file as 'kv.encryption.previous-secrets[0]'."
 							: ""));
 		}
+	}
+
+	private boolean isSecret() {
+		return SecretProperties.isSecret(this.property.getName().toString());
 	}
 
 	private boolean is(Pattern names) {

@@ -50,8 +50,8 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 
 	private static final String CHOICES = """
 			Choose one (see docs/operate/deployment.md):
-			1. Only one instance runs at a time, also during updates: set 'kv.server.mode=standalone'. If that only holds \
-			for your own machine, set it in a profile for development.
+			1. Only one instance runs at a time, also during updates: set 'kv.server.mode=standalone'. If that \
+			only holds for your own machine, set it in a profile for development.
 			2. The application's PostgreSQL, MySQL or MariaDB: use 'dev.kvserver:kv-spring-boot-starter-jdbc', and set \
 			'spring.datasource.url' and 'kv.encryption.secret'.
 			3. A cluster: %sset 'kv.cluster.secret'. Run a StatefulSet with \

@@ -13,6 +13,7 @@ import dev.kvserver.spring.boot.server.properties.JdbcStoreProperties;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.jdbc.autoconfigure.JdbcConnectionDetails;
 import org.springframework.context.ApplicationContext;
@@ -101,7 +102,8 @@ public final class DataSourceChoice {
 	 * only uses R2DBC, has no {@code DataSource} bean.
 	 */
 	private HikariDataSource declared() {
-		HikariDataSource declared = DeclaredDataSource.bind(this.properties, Binder.get(this.context.getEnvironment()));
+		HikariDataSource declared = DeclaredDataSource.bind(this.properties, Binder.get(this.context.getEnvironment()),
+				BindHandler.DEFAULT);
 		if (!StringUtils.hasText(this.properties.getUrl())
 				&& ClassUtils.isPresent(DETAILS, this.context.getClassLoader())) {
 			ServiceConnections.apply(this.context, declared);

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.jdbc.internal.pool.JdbcUrls;
 import dev.kvserver.spring.boot.server.properties.JdbcStoreProperties;
+import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.util.StringUtils;
@@ -32,22 +33,23 @@ final class DeclaredDataSource {
 	 * store's own URL if that is set. Otherwise, it is bound from {@code
 	 * spring.datasource}, as in Spring Boot.
 	 */
-	static HikariDataSource bind(JdbcStoreProperties properties, Binder binder) {
+	static HikariDataSource bind(JdbcStoreProperties properties, Binder binder, BindHandler decryption) {
 		HikariDataSource declared = new HikariDataSource();
 		if (StringUtils.hasText(properties.getUrl())) {
 			declared.setJdbcUrl(properties.getUrl());
 			return declared;
 		}
-		bind(binder, "url", declared::setJdbcUrl);
-		bind(binder, "username", declared::setUsername);
-		bind(binder, "password", declared::setPassword);
-		bind(binder, "driver-class-name", declared::setDriverClassName);
-		binder.bind("spring.datasource.hikari", Bindable.ofInstance(declared));
+		bind(binder, decryption, "url", declared::setJdbcUrl);
+		bind(binder, decryption, "username", declared::setUsername);
+		bind(binder, decryption, "password", declared::setPassword);
+		bind(binder, decryption, "driver-class-name", declared::setDriverClassName);
+		binder.bind("spring.datasource.hikari", Bindable.ofInstance(declared), decryption);
 		return declared;
 	}
 
-	private static void bind(Binder binder, String name, Consumer<String> setter) {
-		String value = binder.bind("spring.datasource." + name, String.class).orElseGet(() -> "");
+	private static void bind(Binder binder, BindHandler decryption, String name, Consumer<String> setter) {
+		String value = binder.bind("spring.datasource." + name, Bindable.of(String.class), decryption)
+			.orElseGet(() -> "");
 		if (!value.isEmpty()) {
 			setter.accept(value);
 		}

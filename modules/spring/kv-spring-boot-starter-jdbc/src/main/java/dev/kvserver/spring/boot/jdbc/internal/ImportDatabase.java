@@ -14,6 +14,7 @@ import dev.kvserver.server.options.KvDatabase;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.server.internal.options.BootstrapDatabase;
 import dev.kvserver.spring.boot.server.properties.JdbcStoreProperties;
+import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.util.StringUtils;
 
@@ -86,8 +87,8 @@ final class ImportDatabase implements BootstrapDatabase {
 	static final class OfProperties implements BootstrapDatabase.Provider {
 
 		@Override
-		public @Nullable BootstrapDatabase open(JdbcStoreProperties properties, Binder binder) {
-			HikariDataSource declared = DeclaredDataSource.bind(properties, binder);
+		public @Nullable BootstrapDatabase open(JdbcStoreProperties properties, Binder binder, BindHandler decryption) {
+			HikariDataSource declared = DeclaredDataSource.bind(properties, binder, decryption);
 			FollowingPool pool = StringUtils.hasText(declared.getJdbcUrl())
 					? DeclaredDataSource.pool(declared, properties) : null;
 			return (pool != null) ? new ImportDatabase(pool, properties) : null;
