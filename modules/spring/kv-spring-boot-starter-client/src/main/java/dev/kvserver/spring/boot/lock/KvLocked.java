@@ -112,8 +112,8 @@ public @interface KvLocked {
 	 * {@link KvLockTimeoutException}. Placeholders are resolved. The call can take one
 	 * request timeout longer, since it then asks the server for the holder. Without a
 	 * wait, an unavailable server causes the client's usual exception.
-	 * @return a duration such as {@code 500ms} or {@code 2m}, not negative; {@code 0} for
-	 * no wait
+	 * @return a duration with a unit, such as {@code 500ms} or {@code 2m}, not negative;
+	 * {@code 0} for no wait
 	 */
 	String maxWait() default "30s";
 

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.spring.boot.internal.settings.Durations;
 import dev.kvserver.spring.boot.internal.support.MethodAdvisingPostProcessor;
 import dev.kvserver.spring.boot.lock.KvLocked;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -109,7 +110,10 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 			Assert.isTrue(isBlocking(method), "the lock is released when it returns, so it must not be "
 					+ "a suspending function, and must not return a future or a reactive type");
 			KvLocked locked = requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, KvLocked.class));
-			Duration maxWait = DurationStyle.detectAndParse(resolve(locked.maxWait()));
+			String wait = resolve(locked.maxWait());
+			Assert.isTrue(!Durations.lacksUnit(wait), () -> "its 'maxWait' has no unit. Write '" + wait
+					+ "ms' for milliseconds, which a plain number means to Spring, or '" + wait + "s' for seconds");
+			Duration maxWait = DurationStyle.detectAndParse(wait);
 			Assert.isTrue(!maxWait.isNegative(), "its 'maxWait' must not be negative");
 			return new Settings(new LockName(resolve(locked.value()), method, this.entities), maxWait,
 					locked.allowEarlierReads());

@@ -319,11 +319,10 @@ class KvLockedTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource(quoteCharacter = '"',
-			value = { "Malformed, not a valid expression", "Blank, not a valid expression",
-					"Misspelled, no argument #itme", "Unquoted, 'prices' with the quotes", "NegativeWait, maxWait",
-					"UnknownWait, 'soon' is not a valid duration", "Reactive, a reactive type", "Later, a future",
-					"KotlinFlow, a reactive type", "Private, private", "Static, static", "Final, final" })
+	@CsvSource(quoteCharacter = '"', value = { "Malformed, not a valid expression", "Blank, not a valid expression",
+			"Misspelled, no argument #itme", "Unquoted, 'prices' with the quotes", "NegativeWait, maxWait",
+			"WaitWithoutUnit, Write '30ms'", "UnknownWait, 'soon' is not a valid duration", "Reactive, a reactive type",
+			"Later, a future", "KotlinFlow, a reactive type", "Private, private", "Static, static", "Final, final" })
 	void methodThatCannotBeLockedFailsTheStart(String bean, String reason) throws ClassNotFoundException {
 		this.empty.withBean(Class.forName(getClass().getName() + "$" + bean))
 			.run((context) -> assertThat(context).getFailure()
@@ -456,6 +455,14 @@ class KvLockedTests {
 	static class NegativeWait {
 
 		@KvLocked(value = "'a'", maxWait = "-1s")
+		void run() {
+		}
+
+	}
+
+	static class WaitWithoutUnit {
+
+		@KvLocked(value = "'a'", maxWait = "${stock.wait:30}")
 		void run() {
 		}
 
