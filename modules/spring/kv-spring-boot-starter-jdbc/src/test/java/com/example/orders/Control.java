@@ -86,7 +86,8 @@ final class Control {
 		// Outside of a transaction, acquire would wait for the request's own lock.
 		patterns.removeIf((each) -> each.scope() == Scope.REQUEST_LOCK && each.call() == Call.BEAN);
 		// The manager only makes a difference for the call that a listener may make.
-		patterns.removeIf((each) -> each.scope() == Scope.AFTER_COMMIT_OF_OTHER_MANAGER && each.call() != Call.IN_NEW_TRANSACTION);
+		patterns.removeIf((each) -> each.scope() == Scope.AFTER_COMMIT_OF_OTHER_MANAGER
+				&& each.call() != Call.IN_NEW_TRANSACTION);
 		Collections.shuffle(patterns, new SplittableRandom(seed));
 		for (int i = 0; i < Math.min(limit, patterns.size()); i++) {
 			Supplier<Counted> mapping = Mappings.COUNTED.get(i % Mappings.COUNTED.size());
@@ -177,8 +178,7 @@ final class Control {
 				case VIEW -> !passesEntity && this.load.leavesNoEntity();
 				case TRANSACTION, SUSPENDED, OTHER_MANAGER -> false;
 				case AFTER_COMMIT -> this.call == Call.IN_NEW_TRANSACTION;
-				case AFTER_COMMIT_OF_OTHER_MANAGER ->
-					this.load.leavesNoEntity();
+				case AFTER_COMMIT_OF_OTHER_MANAGER -> this.load.leavesNoEntity();
 				case REQUEST_LOCK -> true;
 			};
 		}

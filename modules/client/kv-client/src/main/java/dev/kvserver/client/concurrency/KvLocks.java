@@ -31,6 +31,7 @@ import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.internal.key.KeyNames;
+import dev.kvserver.client.internal.lease.AcquiredLocks;
 import dev.kvserver.client.internal.lease.LockScope;
 import dev.kvserver.client.internal.lease.OwnedKey;
 import dev.kvserver.client.internal.lease.QueueRole;
@@ -104,7 +105,7 @@ public final class KvLocks implements AutoCloseable {
 	static {
 		Accessor.LOCK_SCOPE.define(KvLocks.class, (locks) -> (scope) -> locks.scope = (LockScope) scope);
 		Accessor.LOCK_ENTRIES.define(KvLocks.class, (locks) -> new ThreadEntries(locks, locks.owners));
-		Accessor.ACQUIRED_LOCKS.define(KvLocks.class, (locks) -> locks.owners.acquired());
+		Accessor.ACQUIRED_LOCKS.define(KvLocks.class, (locks) -> locks.acquired);
 	}
 
 	private static final int MAX_IDLE_LEASES = 8;
@@ -149,6 +150,8 @@ public final class KvLocks implements AutoCloseable {
 	 * per lock waits in the server's queue. Guarded by itself.
 	 */
 	private final Map<String, Deque<Contender>> queues;
+
+	private final AcquiredLocks acquired;
 
 	private final LockOwners owners;
 
@@ -211,7 +214,8 @@ public final class KvLocks implements AutoCloseable {
 		this.prefix = prefix;
 		this.sessions = new SessionPool(this.writer, parts.leases(), parts.watcher(), this.scheduler, timeToLive,
 				MAX_IDLE_LEASES);
-		this.owners = new LockOwners(this.scheduler.timer());
+		this.acquired = new AcquiredLocks();
+		this.owners = new LockOwners(this.scheduler.timer(), this.acquired);
 		this.queues = new HashMap<>();
 		this.closeAction = this::stop;
 		this.reset = new Reset();
@@ -231,6 +235,7 @@ public final class KvLocks implements AutoCloseable {
 		this.features = locks.features;
 		this.prefix = locks.prefix;
 		this.sessions = locks.sessions;
+		this.acquired = locks.acquired;
 		this.owners = locks.owners;
 		this.queues = locks.queues;
 		this.closeAction = locks.closeAction;
@@ -388,7 +393,7 @@ public final class KvLocks implements AutoCloseable {
 	private <E extends Exception> @Nullable KvOwnership inScope(LockSpec spec, LockRequest<E> request) throws E {
 		LockScope scope = scopeOf(spec);
 		if (scope == null || !scope.isInTransaction()) {
-			return request.in(scope, spec.name(), this.owners.acquired()::handedOut).send();
+			return request.in(scope, spec.name(), this.acquired::handedOut).send();
 		}
 		boolean shared = spec.kind() == LockSpec.Kind.READ && this.owners.get(spec.name()) == null;
 		LockRequest<E> admitted = () -> {
@@ -399,7 +404,7 @@ public final class KvLocks implements AutoCloseable {
 		};
 		String entered = shared ? LockOwners.readLock(spec.name()) : spec.name();
 		ThreadBoundLock lock = new ThreadBoundLock(this, entered, this.owners, scope);
-		if (!lock.enter(admitted.in(scope, spec.name(), this.owners.acquired()::handedOut))) {
+		if (!lock.enter(admitted.in(scope, spec.name(), this.acquired::handedOut))) {
 			return null;
 		}
 		Hold hold = this.owners.require(entered).ownership().another();

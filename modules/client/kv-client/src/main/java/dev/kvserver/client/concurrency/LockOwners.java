@@ -38,11 +38,12 @@ final class LockOwners {
 
 	private final AtomicBoolean checkScheduled = new AtomicBoolean();
 
-	private final AcquiredLocks acquired = new AcquiredLocks();
+	private final AcquiredLocks acquired;
 
 	private final KvTimer timer;
 
-	LockOwners(KvTimer timer) {
+	LockOwners(KvTimer timer, AcquiredLocks acquired) {
+		this.acquired = acquired;
 		this.timer = timer;
 	}
 

@@ -15,12 +15,14 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Import;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.util.ClassUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.Mockito.mock;
 
 /** {@link KvLocked} on the fixture's clock, in an application without transactions. */
 @SpringBootTest(classes = LockedMethodsTests.Application.class)
@@ -58,6 +60,12 @@ class LockedMethodsTests {
 			}
 			assertThatThrownBy(call::join).hasCauseInstanceOf(KvLockTimeoutException.class);
 		}
+	}
+
+	@Test
+	void beanMethodCanReturnAMockOfTheLocks(@Autowired ApplicationContext context) {
+		KvLocks locks = mock(KvLocks.class);
+		assertThat(context.getAutowireCapableBeanFactory().initializeBean(locks, "mockedLocks")).isSameAs(locks);
 	}
 
 	static class Prices {

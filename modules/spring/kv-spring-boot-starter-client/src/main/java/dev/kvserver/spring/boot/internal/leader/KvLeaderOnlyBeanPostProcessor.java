@@ -97,6 +97,11 @@ public final class KvLeaderOnlyBeanPostProcessor extends MethodAdvisingPostProce
 		role(method);
 	}
 
+	@Override
+	protected boolean mayProtect(Method caller, Method called) {
+		return role(caller).equals(role(called));
+	}
+
 	/** Returns the methods of a type that only run on the leader. */
 	public static Set<Method> annotatedMethods(Class<?> type) {
 		return AnnotatedMethods.find(type, KvLeaderOnly.class).keySet();

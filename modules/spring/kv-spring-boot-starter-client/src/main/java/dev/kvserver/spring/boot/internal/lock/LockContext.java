@@ -27,8 +27,9 @@ public final class LockContext {
 
 	/** Takes note of a bean if it provides locks, or has copies that must catch up. */
 	void observe(Object bean) {
-		if (bean instanceof KvLocks locks) {
-			this.acquired.add((AcquiredLocks) Accessor.ACQUIRED_LOCKS.of(locks));
+		// A mock has none.
+		if (bean instanceof KvLocks && Accessor.ACQUIRED_LOCKS.of(bean) instanceof AcquiredLocks locks) {
+			this.acquired.add(locks);
 		}
 		if (bean instanceof LaggingCopies lagging) {
 			this.copies.add(lagging);

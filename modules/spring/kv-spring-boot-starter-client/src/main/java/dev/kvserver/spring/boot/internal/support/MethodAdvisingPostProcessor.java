@@ -25,9 +25,7 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.BridgeMethodResolver;
-import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
-import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ConcurrentReferenceHashMap;
 
@@ -83,18 +81,9 @@ public abstract class MethodAdvisingPostProcessor extends AbstractBeanFactoryAwa
 
 	/**
 	 * Whether the annotation of a method may give another annotated method what it needs,
-	 * so that a call between them does not need the proxy. By default, their values must
-	 * be the same.
+	 * so that a call between them does not need the proxy.
 	 */
-	protected boolean mayProtect(Method caller, Method called) {
-		return value(caller).equals(value(called));
-	}
-
-	private String value(Method method) {
-		return resolve(MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY)
-			.get(this.annotation)
-			.getString(MergedAnnotation.VALUE));
-	}
+	protected abstract boolean mayProtect(Method caller, Method called);
 
 	@Override
 	public void setBeanFactory(BeanFactory beanFactory) {

@@ -358,7 +358,7 @@ class SelfCallTests {
 	static class SameRole extends Follower {
 
 		@Override
-		@KvLeaderOnly
+		@KvLeaderOnly("application")
 		public void order() {
 			reserve();
 		}
