@@ -349,6 +349,14 @@ groups:
           summary: '{{ $labels.instance }} has held a lock for {{ $value | humanizeDuration }}.'
           description: Its holder may be stuck. /actuator/kv of that instance lists the locks that it holds.
 
+      - alert: KvLockRefused
+        expr: increase(kv_lock_refused_total[15m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} has asked for a lock too late, so the locked code has not run.'
+          description: If that was a listener, its caller has not noticed. The log has the lock and the remedy.
+
   - name: kv-server-jobs
     rules:
       - alert: KvJobUnfinished

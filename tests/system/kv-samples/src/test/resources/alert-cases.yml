@@ -600,3 +600,14 @@ tests:
         eval_time: 20m
         exp_samples:
           - { labels: '{alertname="KvLockHeldLong", job="bad"}', value: 1 }
+
+  - name: a lock is refused
+    interval: 1m
+    input_series:
+      - { series: 'kv_lock_refused_total{job="bad"}', values: '0x17 1x2' }
+      - { series: 'kv_lock_refused_total{job="earlier"}', values: '0 3x19' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="KvLockRefused", job="bad"}', value: 1 }

@@ -8,8 +8,10 @@ import dev.kvserver.spring.boot.internal.actuator.CoordinationMeters;
 import dev.kvserver.spring.boot.internal.actuator.EncryptionMeters;
 import dev.kvserver.spring.boot.internal.actuator.JobMeters;
 import dev.kvserver.spring.boot.internal.actuator.ListenerMeters;
+import dev.kvserver.spring.boot.internal.actuator.RefusalMeters;
 import dev.kvserver.spring.boot.internal.job.JobRegistry;
 import dev.kvserver.spring.boot.internal.listener.KvListenerBeanPostProcessor;
+import dev.kvserver.spring.boot.internal.lock.KvLockedBeanPostProcessor;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import io.micrometer.core.instrument.MeterRegistry;
 
@@ -41,6 +43,12 @@ public final class KvClientMetricsAutoConfiguration {
 	@ConditionalOnMissingBean
 	CoordinationMeters kvCoordinationMeters(ObjectProvider<KvLeadership> leadership, ObjectProvider<KvLocks> locks) {
 		return new CoordinationMeters(leadership, locks);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	RefusalMeters kvRefusalMeters(ObjectProvider<KvLockedBeanPostProcessor> locks) {
+		return new RefusalMeters(locks);
 	}
 
 	@Bean

@@ -56,7 +56,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <p>
  * The annotation can also be used on methods of interfaces, and as a meta-annotation. The
  * method is called through a proxy, so the application does not start if the method is
- * private, static or final.
+ * private, static or final, if it initializes or destroys the bean, or if the same object
+ * calls it from a method that does not have this role. That check has the same limits as
+ * for {@code @KvLocked}.
  */
 @Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)

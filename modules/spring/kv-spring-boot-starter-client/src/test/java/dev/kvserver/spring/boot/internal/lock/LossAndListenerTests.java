@@ -8,19 +8,27 @@ import java.util.concurrent.locks.Lock;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvClientMetricsAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.fixture.InMemoryServer;
 import dev.kvserver.spring.boot.lock.KvLockLostException;
 import dev.kvserver.spring.boot.lock.KvLockRegistry;
 import dev.kvserver.spring.boot.lock.KvLocked;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import jakarta.persistence.Entity;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Propagation;
@@ -151,6 +159,21 @@ class LossAndListenerTests {
 	@Test
 	void listenerThatCanGetItsLockStarts() {
 		assertThatNoException().isThrownBy(() -> context.getBeanFactory().createBean(Accepted.class));
+	}
+
+	@Test
+	void refusalIsCounted() {
+		new ApplicationContextRunner().withBean(SimpleMeterRegistry.class)
+			.withConfiguration(AutoConfigurations.of(InMemoryServer.class, KvClientAutoConfiguration.class,
+					KvCoordinationAutoConfiguration.class, KvClientMetricsAutoConfiguration.class,
+					MetricsAutoConfiguration.class))
+			.run((metered) -> {
+				FunctionCounter refused = metered.getBean(MeterRegistry.class).get("kv.lock.refused").functionCounter();
+				assertThat(refused.count()).isZero();
+				assertThatExceptionOfType(IllegalTransactionStateException.class).isThrownBy(() -> this.transactions
+					.executeWithoutResult((status) -> metered.getBean(KvLocks.class).tryAcquire("a")));
+				assertThat(refused.count()).isOne();
+			});
 	}
 
 	@EnableTransactionManagement
