@@ -41,6 +41,7 @@ public final class KvWebAutoConfiguration {
 	}
 
 	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 	@ConditionalOnClass({ WebMvcConfigurer.class, EntityManagerHolder.class })
 	@ConditionalOnBean(KvLockedBeanPostProcessor.class)
 	static class JpaConfiguration {
