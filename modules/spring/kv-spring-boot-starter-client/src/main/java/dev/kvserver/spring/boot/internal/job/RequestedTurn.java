@@ -49,9 +49,9 @@ final class RequestedTurn implements KvWatchListener {
 			if (event.key().equals(this.folder.recordKey(this.job))) {
 				changed(event.isDelete() ? "" : event.entry().text());
 			}
-			else if (event.isDelete() && !this.outcome.isDone() && !this.scheduled.getAsBoolean()) {
-				fail("no running instance has the job any more", null);
-			}
+		}
+		if (!this.outcome.isDone() && events.stream().anyMatch(KvEvent::isDelete) && !this.scheduled.getAsBoolean()) {
+			fail("no running instance has the job any more", null);
 		}
 	}
 

@@ -5,9 +5,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 
+import com.google.protobuf.ByteString;
 import dev.kvserver.client.concurrency.KvElection;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.proto.authpb.Permission;
+import dev.kvserver.proto.etcdserverpb.AuthGrpc;
+import dev.kvserver.proto.etcdserverpb.AuthRoleAddRequest;
+import dev.kvserver.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
+import dev.kvserver.proto.etcdserverpb.AuthUserAddRequest;
+import dev.kvserver.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.kvserver.spring.boot.internal.job.SampleJobs.Daily;
 import dev.kvserver.spring.boot.internal.job.SampleJobs.Frequent;
 import dev.kvserver.spring.boot.internal.job.SampleJobs.Hourly;
@@ -15,9 +22,13 @@ import dev.kvserver.spring.boot.internal.job.SampleJobs.Reactive;
 import dev.kvserver.spring.boot.internal.job.SampleJobs.Repeatable;
 import dev.kvserver.spring.boot.internal.job.SampleJobs.Unscheduled;
 import dev.kvserver.spring.boot.internal.leader.LeadershipLifecycle;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.test.system.CapturedOutput;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -70,6 +81,28 @@ class DifferentJobsTests extends JobInstances {
 		assertThat(this.work.runs).isEmpty();
 		old.close();
 		worker.awaitRuns("worker");
+	}
+
+	@Test
+	void frequentJobRunsInALeaderThatMayOnlyUseItsElection(CapturedOutput output) {
+		ManagedChannel channel = ManagedChannelBuilder.forTarget(this.server.endpoint()).usePlaintext().build();
+		AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(channel);
+		auth.roleAdd(AuthRoleAddRequest.newBuilder().setName("candidate").build());
+		auth.roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
+			.setName("candidate")
+			.setPerm(Permission.newBuilder()
+				.setPermType(Permission.Type.READWRITE)
+				.setKey(ByteString.copyFromUtf8("leaders/shop/"))
+				.setRangeEnd(ByteString.copyFromUtf8("leaders/shop0")))
+			.build());
+		auth.userAdd(AuthUserAddRequest.newBuilder().setName("shop").setPassword("secret").build());
+		auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser("shop").setRole("candidate").build());
+		channel.shutdownNow();
+		this.server.enableAuth();
+		Instance blue = start("blue", Frequent.class, "kv.client.username=shop", "kv.client.password=secret");
+		await().until(() -> output.getAll().contains("read and write the keys below 'leaders/%jobs/shop/'"));
+		advance("10s", blue);
+		assertThat(this.work.runs).hasSize(2);
 	}
 
 	@Test

@@ -52,7 +52,7 @@ abstract class JobInstances {
 
 	static final String KEY = "leaders/%jobs/shop/jobs.run";
 
-	private final RemoteServer server = new RemoteServer(null);
+	final RemoteServer server = new RemoteServer(null);
 
 	final KvClient client = KvClient.builder(GrpcKvStore.builder(List.of(this.server.endpoint())).build()).build();
 

@@ -1,8 +1,10 @@
 package dev.kvserver.spring.boot.internal.job;
 
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -15,11 +17,11 @@ import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
+import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.support.CronTrigger;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -98,9 +100,31 @@ class OmittedTurnsTests extends JobInstances {
 		assertThat(blue.scheduler.failures()).isEmpty();
 	}
 
+	/** This scheduler asks for the next time while the task still runs. */
+	@Test
+	void decoratorOnVirtualThreadsServesEachTenantWithoutTakingTheNextTurn() {
+		ThreadLocal<String> tenant = new ThreadLocal<>();
+		try (SimpleAsyncTaskScheduler scheduler = new SimpleAsyncTaskScheduler()) {
+			scheduler.setVirtualThreads(true);
+			scheduler.setClock(Clock.fixed(Instant.parse("2027-01-01T00:59:59.500Z"), ZoneOffset.UTC));
+			scheduler.setTaskDecorator((task) -> () -> List.of("north", "south").forEach((each) -> {
+				tenant.set(each);
+				task.run();
+			}));
+			Instance blue = new Instance("blue");
+			blue.context.registerBean("virtual", SchedulingConfigurer.class,
+					() -> (registrar) -> registrar.setScheduler(scheduler));
+			SampleJobs.Step step = () -> this.work.run(tenant.get());
+			blue.context.registerBean("jobs", Hourly.class, step);
+			blue.context.refresh();
+			blue.awaitRuns("north", "south");
+			assertThat(blue.report().turn()).isBefore("2027-01-01T01:00:01Z");
+		}
+	}
+
 	/** Summer time ends there at 15:00 UTC, by half an hour. */
 	@ParameterizedTest
-	@CsvSource({ "0 0 * * * *", "0 30 * * * *", "0 */15 * * * *", "0 45 1 * * *", "0 0 2 * * *" })
+	@ValueSource(strings = { "0 0 * * * *", "0 30 * * * *", "0 */15 * * * *", "0 45 1 * * *", "0 0 2 * * *" })
 	void expressionThatDoesNotAdvanceEndsTheSearch(String expression) {
 		ZoneId zone = ZoneId.of("Australia/Lord_Howe");
 		Instant start = Instant.parse("2027-04-02T12:00:00Z");
