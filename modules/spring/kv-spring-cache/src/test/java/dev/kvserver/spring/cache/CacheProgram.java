@@ -40,9 +40,21 @@ record CacheProgram(boolean mutable, List<Step> steps) {
 			Action action = vocabulary.get(random.nextInt(vocabulary.size()));
 			boolean nests = action.kind == Kind.SCOPE || action.kind == Kind.TRANSACTION
 					|| (action.kind == Kind.METHOD && random.nextBoolean());
-			return new Step(action, random.nextInt(KEYS),
-					(nests && depth < MAX_DEPTH) ? steps(random, vocabulary, depth + 1) : List.of());
+			List<Step> body = new ArrayList<>();
+			if (nests && depth < MAX_DEPTH) {
+				body.addAll(steps(random, vocabulary, depth + 1));
+			}
+			if (action.kind == Kind.TRANSACTION && random.nextBoolean()) {
+				body.add(readerBeforeTheEnd(random));
+			}
+			return new Step(action, random.nextInt(KEYS), body);
 		}).toList();
+	}
+
+	/** Most stale entries need such a reader, which chance alone would rarely add. */
+	private static Step readerBeforeTheEnd(SplittableRandom random) {
+		return new Step(random.nextBoolean() ? Action.OTHER_THREAD : Action.OTHER_INSTANCE, 0,
+				IntStream.range(0, KEYS).mapToObj((key) -> new Step(Action.CACHEABLE, key, List.of())).toList());
 	}
 
 	/** Removes steps and scopes for as long as the program keeps a property. */

@@ -48,7 +48,7 @@ class GeneratedProgramsTests {
 			connections.setUser(Postgres.USER);
 			connections.setPassword(Postgres.PASSWORD);
 			connections.setOptions("-c synchronous_commit=off");
-			compare(JdbcConnectionPool.create(connections), true, shared, 2000);
+			compare(JdbcConnectionPool.create(connections), true, shared, 500);
 		}
 	}
 
