@@ -5,6 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import com.github.benmanes.caffeine.cache.Caffeine;
 
 import org.springframework.cache.Cache;
+import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.caffeine.CaffeineCache;
 import org.springframework.stereotype.Component;
@@ -38,6 +39,11 @@ class CachedMethods {
 
 	@Cacheable(SHARED)
 	public String shared(String key) {
+		return Workloads.VALUE;
+	}
+
+	@CachePut(SHARED)
+	public String update(String key) {
 		return Workloads.VALUE;
 	}
 

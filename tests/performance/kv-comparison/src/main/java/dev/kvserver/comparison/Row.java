@@ -31,7 +31,10 @@ enum Row {
 	LOCKED_BESIDE_CACHE, MANY_LOCKS,
 
 	/** Hits in a local cache, and misses in a shared one. */
-	HIT, HIT_IN_TRANSACTION, MISS;
+	HIT, HIT_IN_TRANSACTION, MISS,
+
+	/** A transaction that puts a value into a shared cache. */
+	CACHE_PUT;
 
 	/** The threads in each instance, unless a cell names a number. */
 	int defaultCallers() {

@@ -151,6 +151,8 @@ class Workloads {
 				this.backend.lockedAll(Locks.ownNames());
 			};
 			case MISS -> (_) -> this.cached.shared(UUID.randomUUID().toString());
+			case CACHE_PUT ->
+				(random) -> this.transactions.executeWithoutResult((_) -> this.cached.update(any(KEYS, random)));
 			case HIT, HIT_IN_TRANSACTION, SHARED_LOCK -> throw new IllegalArgumentException(row + " has its own load");
 		};
 	}
