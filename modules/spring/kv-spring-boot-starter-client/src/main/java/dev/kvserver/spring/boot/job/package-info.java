@@ -1,7 +1,4 @@
-/**
- * Lists, runs and pauses scheduled jobs. Start with
- * {@link dev.kvserver.spring.boot.job.KvJobs}.
- */
+/** Public: lists, runs and pauses scheduled jobs. */
 @NullMarked
 package dev.kvserver.spring.boot.job;
 

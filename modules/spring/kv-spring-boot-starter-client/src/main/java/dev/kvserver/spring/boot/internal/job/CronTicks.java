@@ -41,6 +41,11 @@ final class CronTicks implements Trigger, Runnable {
 	public @Nullable Instant nextExecution(TriggerContext context) {
 		this.current.remove();
 		Instant time = this.cron.trigger().nextExecution(context);
+		Instant last = context.lastScheduledExecution();
+		if (time != null && last != null && !time.isAfter(last)) {
+			// The scheduler would run the task again and again.
+			time = this.cron.next(last);
+		}
 		if (time != null) {
 			this.times.add(time);
 		}

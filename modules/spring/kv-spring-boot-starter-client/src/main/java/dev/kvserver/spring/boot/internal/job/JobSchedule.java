@@ -42,6 +42,10 @@ sealed interface JobSchedule {
 		/** Limits the work after a jump of the clock. */
 		private static final int MAX_COUNTED_TURNS = 100_000;
 
+		private static final Duration STEP = Duration.ofMinutes(15);
+
+		private static final int MAX_STEPS = 12;
+
 		@Override
 		public Instant ready() {
 			return JobRecord.NEVER;
@@ -83,10 +87,19 @@ sealed interface JobSchedule {
 			return (first != null && last != null) ? Duration.between(first, last).dividedBy(SAMPLED_TURNS) : null;
 		}
 
-		/** Spring's expression may not advance where summer time is half an hour. */
+		/**
+		 * Where summer time is half an hour, Spring's expression may not advance at its
+		 * end. The search then goes on from a later time.
+		 */
 		@Nullable Instant next(Instant after) {
-			Instant next = this.trigger.nextExecution(new SimpleTriggerContext(Clock.fixed(after, this.zone)));
-			return (next != null && next.isAfter(after)) ? next : null;
+			for (int step = 0; step < MAX_STEPS; step++) {
+				Clock clock = Clock.fixed(after.plus(STEP.multipliedBy(step)), this.zone);
+				Instant next = this.trigger.nextExecution(new SimpleTriggerContext(clock));
+				if (next == null || next.isAfter(after)) {
+					return next;
+				}
+			}
+			return null;
 		}
 
 	}

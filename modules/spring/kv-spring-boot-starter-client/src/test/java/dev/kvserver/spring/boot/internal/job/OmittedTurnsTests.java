@@ -23,6 +23,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.support.CronTrigger;
+import org.springframework.scheduling.support.SimpleTriggerContext;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -125,13 +126,16 @@ class OmittedTurnsTests extends JobInstances {
 	/** Summer time ends there at 15:00 UTC, by half an hour. */
 	@ParameterizedTest
 	@ValueSource(strings = { "0 0 * * * *", "0 30 * * * *", "0 */15 * * * *", "0 45 1 * * *", "0 0 2 * * *" })
-	void expressionThatDoesNotAdvanceEndsTheSearch(String expression) {
+	void expressionThatDoesNotAdvanceIsPassed(String expression) {
 		ZoneId zone = ZoneId.of("Australia/Lord_Howe");
 		Instant start = Instant.parse("2027-04-02T12:00:00Z");
 		Instant end = start.plus(Duration.ofDays(3));
 		JobSchedule.Cron cron = new JobSchedule.Cron(new CronTrigger(expression, zone), zone, start);
-		assertThat(cron.latest(start, end)).isAfter(start).isBeforeOrEqualTo(end);
+		assertThat(cron.latest(start, end)).isBetween(end.minus(Duration.ofDays(1)), end);
 		assertThat(cron.countSuperseded(start, end)).isLessThan(300);
+		Instant last = Instant.parse("2027-04-03T14:00:00Z");
+		SimpleTriggerContext context = new SimpleTriggerContext(last, last, last.plusMillis(5));
+		assertThat(new CronTicks(cron, new RoleJobs("shop").runner("jobs.run")).nextExecution(context)).isAfter(last);
 	}
 
 	@Test
