@@ -219,7 +219,7 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 		WatchStream opened = new WatchStream();
 		this.stream = opened;
 		try {
-			opened.watch = this.reader.stream(WatchMessages.create(this.request, this.unused, this.next), opened);
+			opened.watch = this.reader.stream(WatchTranslation.create(this.request, this.unused, this.next), opened);
 		}
 		catch (RuntimeException ex) {
 			// Handle the failure later, so that the listener is not called on the thread
@@ -290,7 +290,7 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 			}
 			cancelled(response);
 		}
-		else if (WatchMessages.answersProgressRequest(response)) {
+		else if (WatchTranslation.answersProgressRequest(response)) {
 			this.idle.answered(revision);
 		}
 		else if (response.getEventsCount() == 0) {
@@ -298,7 +298,7 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 		}
 		else {
 			this.idle.reset();
-			response.getEventsList().forEach((event) -> collect(WatchMessages.event(event), from));
+			response.getEventsList().forEach((event) -> collect(WatchTranslation.event(event), from));
 			deliverPending(from, response.getFragment());
 			HeapLimit.check(from.pendingBytes, "The events of one revision", DeliveredKeys.REMEDY);
 		}

@@ -9,12 +9,12 @@ import dev.kvserver.proto.extensionpb.UnusedValues;
 import dev.kvserver.proto.mvccpb.Event;
 
 /** Translates between a watch of the client and etcd's messages. */
-final class WatchMessages {
+final class WatchTranslation {
 
 	/** The watch ID in a response that is meant for a whole stream. */
 	private static final long NO_ID = -1;
 
-	private WatchMessages() {
+	private WatchTranslation() {
 	}
 
 	/**
