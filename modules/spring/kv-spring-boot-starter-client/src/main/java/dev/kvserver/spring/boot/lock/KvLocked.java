@@ -73,9 +73,10 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <p>
  * The method is called through a proxy, so <b>a call from the same object takes no
  * lock</b>, and fails the start. The check cannot see a call from a nested class, a
- * static method or a Kotlin lambda, by reflection, or from a method that also uses
- * another object of the bean's type, and needs the class file. It accepts a call from
- * another locked method, unless the constant beginnings of their names differ.
+ * static method or a Kotlin lambda, with Kotlin's default arguments, by reflection, or
+ * from a method that also uses another object of the bean's type, and needs the class
+ * file. It accepts a call from another locked method, unless the constant beginnings of
+ * their names differ.
  */
 @Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)

@@ -83,9 +83,11 @@ public final class KvRequestLock implements AsyncHandlerInterceptor {
 	 * <p>
 	 * Each variable is converted to its type and back to text, so {@code /owners/07} and
 	 * {@code /owners/7} take the same lock, whatever the handler calls its variable. A
-	 * value that is not of that type is used as it is, unless it is a constant part of
-	 * the handler's path: {@code /owners/new} takes no lock. Texts that differ in case
-	 * take different locks, even if the database finds the same row for them.
+	 * value that is not of that type is used as it is if the handler has it as a
+	 * variable. Otherwise, the request takes no lock. That suits {@code /owners/new}, but
+	 * a path such as {@code /owners/7:archive} needs a second interceptor, with the
+	 * pattern {@code /owners/{ownerId}:archive}. Texts that differ in case take different
+	 * locks, even if the database finds the same row for them.
 	 * @param locks the {@code KvLocks} bean
 	 * @param pattern a {@code PathPattern} for the path within the application, such as
 	 * {@code /owners/{ownerId}/**}; its case is ignored

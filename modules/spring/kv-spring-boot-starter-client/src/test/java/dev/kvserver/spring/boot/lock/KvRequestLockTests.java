@@ -58,6 +58,7 @@ class KvRequestLockTests {
 		.addInterceptors(
 				new KvRequestLock(locks, "/owners/{ownerId}/**", "owners/{ownerId}", Long.class)
 					.withMaxWait(Duration.ZERO),
+				new KvRequestLock(locks, "/owners/{ownerId}:archive", "owners/{ownerId}", Long.class),
 				new KvRequestLock(locks, "/{tenant}/pets/{pet:.+}", "pets/{pet}/{tenant}", UUID.class, String.class))
 		.build();
 
@@ -83,7 +84,7 @@ class KvRequestLockTests {
 	@ParameterizedTest
 	@CsvSource({ "/owners/7, [owners/7]", "/owners/07, [owners/7]", "/owners/+7, [owners/7]", "/owners/0x7, [owners/7]",
 			"/owners/%37, [owners/7]", "/owners/7;a=b, [owners/7]", "/owners/07/visits, [owners/7]", "/owners/new, []",
-			"/owners/$1/alias, [owners/$1]", "/vets, []",
+			"/owners/$1/alias, [owners/$1]", "/vets, []", "/owners/07:archive, [owners/7]",
 			"/north/pets/A-B-C-D-E, [pets/0000000a-000b-000c-000d-00000000000e/north]" })
 	void allSpellingsOfAnIdTakeOneLock(String path, String held) throws Exception {
 		assertThat(send(path)).isEqualTo(held);
@@ -170,7 +171,8 @@ class KvRequestLockTests {
 		}
 
 		@ResponseBody
-		@PostMapping({ "/owners/{id}", "/owners/new", "/owners/{name}/alias", "/vets", "/{tenant}/pets/{id}" })
+		@PostMapping({ "/owners/{id}", "/owners/new", "/owners/{name}/alias", "/owners/{id}:archive", "/vets",
+				"/{tenant}/pets/{id}" })
 		String locks() {
 			return held();
 		}

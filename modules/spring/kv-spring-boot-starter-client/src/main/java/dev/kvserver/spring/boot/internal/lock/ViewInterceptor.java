@@ -11,8 +11,11 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
  * Lets the entity manager of {@code open-in-view} bypass the second-level cache if it was
  * opened after the request had taken its lock. The application decides the order of those
  * two interceptors, so this one follows both.
+ * <p>
+ * The bean is not a {@link HandlerInterceptor} itself, since an application may inject
+ * its own by that type.
  */
-public final class ViewInterceptor implements WebMvcConfigurer, HandlerInterceptor {
+public final class ViewInterceptor implements WebMvcConfigurer {
 
 	private final LockContext context;
 
@@ -22,13 +25,15 @@ public final class ViewInterceptor implements WebMvcConfigurer, HandlerIntercept
 
 	@Override
 	public void addInterceptors(InterceptorRegistry registry) {
-		registry.addInterceptor(this).order(Ordered.LOWEST_PRECEDENCE);
-	}
+		registry.addInterceptor(new HandlerInterceptor() {
 
-	@Override
-	public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler) {
-		this.context.afterEntityManagerOpened();
-		return true;
+			@Override
+			public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler) {
+				ViewInterceptor.this.context.afterEntityManagerOpened();
+				return true;
+			}
+
+		}).order(Ordered.LOWEST_PRECEDENCE);
 	}
 
 }

@@ -46,8 +46,8 @@ import org.springframework.util.ReflectionUtils;
  * <p>
  * The operand stack need not be followed: a call is on {@code this} if its method obtains
  * no other object that could receive it, as a parameter, a field, a result, a cast or a
- * new object. Everything else is left out, as are the calls of nested classes, and those
- * in a file that cannot be read. Immutable.
+ * new object. Everything else is left out, as are the calls of nested classes and of the
+ * JDK, and those in a file that cannot be read. Immutable.
  */
 final class SelfCalls {
 
@@ -68,8 +68,13 @@ final class SelfCalls {
 		this.type = type;
 		add(type);
 		for (Class<?> each : this.supertypes.values()) {
+			// The JDK's types have helpers that a bean inherits but rarely uses, such as
+			// BiFunction.andThen.
+			if (each.getClassLoader() == null) {
+				continue;
+			}
 			try (InputStream file = each.getResourceAsStream(ClassUtils.getClassFileName(each))) {
-				if (file != null && each != Object.class) {
+				if (file != null) {
 					ClassFile.of().parse(file.readAllBytes()).methods().forEach((method) -> read(each, method));
 				}
 			}

@@ -87,7 +87,8 @@ class SelfCallTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "SameLock", "SameRole", "Overriding", "OtherObjects", "Replaced", "Generic" })
+	@ValueSource(
+			strings = { "SameLock", "SameRole", "Overriding", "OtherObjects", "Replaced", "Generic", "Functional" })
 	void callThatIsProtectedOrUncertainStarts(String bean) throws ClassNotFoundException {
 		assertThat(AopUtils.isAopProxy(create(nested(bean)))).isTrue();
 	}
@@ -398,6 +399,17 @@ class SelfCallTests {
 		void passToALambda() {
 			Consumer<String> other = (item) -> held();
 			other.accept("tea");
+		}
+
+	}
+
+	/** It inherits {@code andThen}, which calls {@code apply}. */
+	static class Functional implements BiFunction<String, Integer, List<String>> {
+
+		@Override
+		@KvLocked("#item")
+		public List<String> apply(String item, Integer count) {
+			return held();
 		}
 
 	}
