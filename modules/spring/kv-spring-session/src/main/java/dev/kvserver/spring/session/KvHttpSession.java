@@ -165,7 +165,14 @@ final class KvHttpSession implements HttpSession {
 		current.setAttribute(name, value);
 		saveIfKept(current);
 		if (value != former && former instanceof HttpSessionBindingListener unbound) {
-			ServletListeners.call(unbound, (it) -> it.valueUnbound(new HttpSessionBindingEvent(this, name, former)));
+			HttpSessionBindingEvent event = new HttpSessionBindingEvent(this, name, former);
+			// Tomcat passes on the exception for a removal, but not for a replacement.
+			if (value == null) {
+				unbound.valueUnbound(event);
+			}
+			else {
+				ServletListeners.call(unbound, (it) -> it.valueUnbound(event));
+			}
 		}
 		if (this.mode != Mode.COPY) {
 			this.sessions.listeners().attributeChanged(this, name, former, value);

@@ -4,11 +4,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 import dev.kvserver.client.internal.call.CallFailures;
+import dev.kvserver.spring.boot.internal.web.UnavailableRequests;
 import jakarta.servlet.AsyncEvent;
 import jakarta.servlet.AsyncListener;
+import jakarta.servlet.DispatcherType;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import jakarta.servlet.http.HttpServletResponseWrapper;
 import jakarta.servlet.http.HttpSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -128,7 +131,7 @@ final class RequestSession {
 	}
 
 	/** Makes the session that Spring Session finds or creates the current one. */
-	@Nullable HttpSession open(Supplier<@Nullable Opened> lookup) {
+	@Nullable HttpSession open(DispatcherType type, Supplier<@Nullable Opened> lookup) {
 		Current opened;
 		this.lock.lock();
 		try {
@@ -144,7 +147,7 @@ final class RequestSession {
 					KvHttpSession.ofRequest(this.sessions, found.session(), this, created), created);
 			this.current = opened;
 			if (created) {
-				noteNewId();
+				noteNewId(type);
 			}
 		}
 		finally {
@@ -161,7 +164,7 @@ final class RequestSession {
 		this.claimed = session;
 	}
 
-	String changeId() {
+	String changeId(DispatcherType type) {
 		Current current;
 		String former;
 		String id;
@@ -181,7 +184,7 @@ final class RequestSession {
 			if (!current.created()) {
 				this.changedRequestedId = id;
 			}
-			noteNewId();
+			noteNewId(type);
 		}
 		finally {
 			this.lock.unlock();
@@ -197,21 +200,35 @@ final class RequestSession {
 	/**
 	 * Spring Session only acts once, when it expects the buffer to be full. The container
 	 * can hold more, so a page can still create a session after that.
+	 * <p>
+	 * During an include, Tomcat ignores the headers that come through any wrapper, even
+	 * that of an earlier filter.
 	 */
-	private void noteNewId() {
+	private void noteNewId(DispatcherType type) {
 		this.hasNewId = true;
-		if (this.bodyHasBegun) {
+		if (type == DispatcherType.INCLUDE) {
+			HttpServletResponse response = this.dispatch.response();
+			while (response instanceof HttpServletResponseWrapper wrapper) {
+				response = (HttpServletResponse) wrapper.getResponse();
+			}
+			sendNewId(response);
+		}
+		else if (this.bodyHasBegun) {
 			sendNewId();
 		}
 	}
 
 	/** Adds a new id to the response. The resolver does not add a cookie twice. */
 	void sendNewId() {
+		sendNewId(this.dispatch.response());
+	}
+
+	private void sendNewId(HttpServletResponse response) {
 		this.lock.lock();
 		try {
 			Current current = this.current;
 			if (this.hasNewId && current != null && current.view().isValid()) {
-				this.ids.setSessionId(this.dispatch.request(), this.dispatch.response(), current.session().getId());
+				this.ids.setSessionId(this.dispatch.request(), response, current.session().getId());
 				this.hasNewId = false;
 			}
 		}
@@ -252,8 +269,13 @@ final class RequestSession {
 			HttpServletResponse response = this.dispatch.response();
 			if (!response.isCommitted()) {
 				response.reset();
-				response.setStatus(CallFailures.isUnavailableOrFull(ex) ? HttpServletResponse.SC_SERVICE_UNAVAILABLE
-						: HttpServletResponse.SC_INTERNAL_SERVER_ERROR);
+				if (CallFailures.isUnavailableOrFull(ex)) {
+					response.setStatus(HttpServletResponse.SC_SERVICE_UNAVAILABLE);
+					UnavailableRequests.HEADERS.forEach(response::setHeader);
+				}
+				else {
+					response.setStatus(HttpServletResponse.SC_INTERNAL_SERVER_ERROR);
+				}
 			}
 		}
 	}

@@ -48,7 +48,7 @@ final class SessionRequest extends HttpServletRequestWrapper {
 			}
 			return existing;
 		}
-		return this.session.open(() -> {
+		return this.session.open(getDispatcherType(), () -> {
 			HttpSession adapter = this.lookup.observe(() -> super.getSession(create));
 			return (adapter != null)
 					? new RequestSession.Opened(adapter, Objects.requireNonNull(this.lookup.latest, "the session"))
@@ -64,7 +64,7 @@ final class SessionRequest extends HttpServletRequestWrapper {
 		if (this.response.isCommitted()) {
 			throw tooLate("The session cannot get a new id", "changeSessionId()");
 		}
-		return this.session.changeId();
+		return this.session.changeId(getDispatcherType());
 	}
 
 	private static IllegalStateException tooLate(String problem, String method) {

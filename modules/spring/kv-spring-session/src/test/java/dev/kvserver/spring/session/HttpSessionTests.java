@@ -2,6 +2,7 @@ package dev.kvserver.spring.session;
 
 import java.io.IOException;
 import java.io.Serial;
+import java.io.Serializable;
 import java.net.CookieManager;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -23,12 +24,16 @@ import dev.kvserver.spring.boot.test.TestKvExtension;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.AsyncEvent;
 import jakarta.servlet.AsyncListener;
+import jakarta.servlet.Filter;
 import jakarta.servlet.ServletContextListener;
 import jakarta.servlet.annotation.WebListener;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import jakarta.servlet.http.HttpServletResponseWrapper;
 import jakarta.servlet.http.HttpSession;
+import jakarta.servlet.http.HttpSessionBindingEvent;
+import jakarta.servlet.http.HttpSessionBindingListener;
 import jakarta.servlet.http.HttpSessionEvent;
 import jakarta.servlet.http.HttpSessionIdListener;
 import jakarta.servlet.http.HttpSessionListener;
@@ -49,10 +54,12 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.tomcat.autoconfigure.servlet.TomcatServletWebServerAutoConfiguration;
 import org.springframework.boot.web.server.servlet.WebListenerRegistrar;
 import org.springframework.boot.web.server.servlet.context.ServletComponentScan;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.boot.web.servlet.ServletRegistrationBean;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.Ordered;
 import org.springframework.session.Session;
 import org.springframework.session.config.annotation.web.http.EnableSpringHttpSession;
 import org.springframework.session.events.SessionCreatedEvent;
@@ -146,7 +153,27 @@ class HttpSessionTests {
 			((HttpServletRequest) async.join().getRequest()).getSession().setAttribute("user", "ann");
 			async.join().complete();
 			assertThat(response.join().statusCode()).isEqualTo(503);
+			assertThat(response.join().headers().allValues("Retry-After")).containsExactly("5");
 		}
+	}
+
+	@Test
+	void failureOfAnUnboundValueIsThrownForARemovalButNotForAReplacement() {
+		Shop shop = start();
+		HttpSession session = shop.kept(send(HttpServletRequest::getSession).join().body());
+		session.setAttribute("seat", new Seat());
+		session.setAttribute("seat", new Seat());
+		assertThatIllegalStateException().isThrownBy(() -> session.removeAttribute("seat")).withMessage("taken");
+		assertThat(session.getAttribute("seat")).isNull();
+	}
+
+	@Test
+	void includedPageSendsItsNewIdsPastTheWrapperOfAnEarlierFilter() {
+		start(Layout.class);
+		String created = send(HttpServletRequest::getSession).join().body();
+		assertThat(send(HttpServletRequest::getSession).join().body()).isEqualTo(created);
+		String changed = send(HttpServletRequest::changeSessionId).join().body();
+		assertThat(send(HttpServletRequest::getSession).join().body()).isEqualTo(changed).isNotEqualTo(created);
 	}
 
 	@Test
@@ -325,6 +352,36 @@ class HttpSessionTests {
 
 		@Override
 		public void onStartAsync(AsyncEvent event) {
+		}
+
+	}
+
+	record Seat() implements HttpSessionBindingListener, Serializable {
+
+		@Override
+		public void valueUnbound(HttpSessionBindingEvent event) {
+			throw new IllegalStateException("taken");
+		}
+
+	}
+
+	static class Layout {
+
+		/** Wraps the response as Spring's filter for forwarded headers does. */
+		@Bean
+		FilterRegistrationBean<Filter> wrapper() {
+			FilterRegistrationBean<Filter> registration = new FilterRegistrationBean<>((request, response,
+					chain) -> chain.doFilter(request, new HttpServletResponseWrapper((HttpServletResponse) response)));
+			registration.setOrder(Ordered.HIGHEST_PRECEDENCE);
+			return registration;
+		}
+
+		@Bean
+		Filter page() {
+			return (request, response, chain) -> {
+				response.getWriter().print("");
+				request.getRequestDispatcher("/included").include(request, response);
+			};
 		}
 
 	}

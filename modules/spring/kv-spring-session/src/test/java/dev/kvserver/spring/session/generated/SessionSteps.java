@@ -118,6 +118,9 @@ final class SessionSteps {
 				Trace.CURRENT.get()
 					.add("%s %s=%s, session has %s".formatted(call, event.getName(), this.value,
 							event.getSession().getAttribute(event.getName())));
+				if (Trace.CURRENT.get().uses(Op.LISTENER_FAILS)) {
+					throw new PlannedFailure();
+				}
 			}
 		}
 

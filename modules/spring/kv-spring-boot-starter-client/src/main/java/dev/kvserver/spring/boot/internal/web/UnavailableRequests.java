@@ -14,7 +14,7 @@ import dev.kvserver.spring.boot.lock.KvLockTimeoutException;
 /**
  * Support for 503 responses, shared by servlet and reactive applications. Thread-safe.
  */
-final class UnavailableRequests {
+public final class UnavailableRequests {
 
 	/**
 	 * A generic message. The actual cause is only logged, since it contains member
@@ -22,7 +22,8 @@ final class UnavailableRequests {
 	 */
 	static final String MESSAGE = "The service is temporarily unavailable";
 
-	static final Map<String, String> HEADERS = Map.of("Retry-After", "5", "Cache-Control", "no-store");
+	/** The headers of each such response. */
+	public static final Map<String, String> HEADERS = Map.of("Retry-After", "5", "Cache-Control", "no-store");
 
 	private static final Log logger = LogFactory.getLog(UnavailableRequests.class);
 
