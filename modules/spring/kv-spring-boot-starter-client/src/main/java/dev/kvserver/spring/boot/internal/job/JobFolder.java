@@ -22,8 +22,11 @@ import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.key.KeyNames;
 import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.read.StoreReader;
+import dev.kvserver.client.internal.read.StoreWatcher;
 import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.internal.runtime.FeatureRegistry;
+import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.internal.write.Write;
 import dev.kvserver.client.internal.write.WriteEvidence;
 import dev.kvserver.client.lease.KvOwnership;
@@ -65,7 +68,15 @@ final class JobFolder {
 	/** Keeps the time to live within the range of a lease. */
 	private static final long MAX_DAYS = 3650;
 
-	private final ClientParts client;
+	private final StoreReader reader;
+
+	private final StoreWriter writer;
+
+	private final StoreWatcher watcher;
+
+	private final ClientScheduler scheduler;
+
+	private final FeatureRegistry features;
 
 	private final String prefix;
 
@@ -74,7 +85,12 @@ final class JobFolder {
 	private final String folder;
 
 	JobFolder(KvClient client, String prefix, String role) {
-		this.client = ClientInternals.of(client);
+		ClientParts parts = ClientInternals.of(client);
+		this.reader = parts.reader().background();
+		this.writer = parts.writer().background();
+		this.watcher = parts.watcher().background();
+		this.scheduler = parts.scheduler();
+		this.features = parts.features();
 		this.prefix = prefix;
 		this.election = prefix + KeyNames.escape(role) + "/";
 		this.folder = prefix + JOBS + KeyNames.escape(role) + "/";
@@ -85,23 +101,23 @@ final class JobFolder {
 	}
 
 	ClientScheduler scheduler() {
-		return this.client.scheduler();
+		return this.scheduler;
 	}
 
 	/** Tells the console where the jobs are. */
 	void register() {
-		this.client.features().add(FeatureRegistry.Kind.JOBS, this.prefix + JOBS);
+		this.features.add(FeatureRegistry.Kind.JOBS, this.prefix + JOBS);
 	}
 
 	/** Watches all keys, beginning with their values. */
 	KvWatch watch(KvWatchListener listener) {
-		return this.client.watcher().background().watch(KvWatchRequest.prefix(this.folder).initialValues(), listener);
+		return this.watcher.watch(KvWatchRequest.prefix(this.folder).initialValues(), listener);
 	}
 
 	/** Watches the changes that are newer than a roster. */
 	KvWatch watchAfter(Roster roster, KvWatchListener listener) {
 		KvWatchRequest request = KvWatchRequest.prefix(this.folder).fromRevision(roster.revision() + 1);
-		return this.client.watcher().background().watch(request, listener);
+		return this.watcher.watch(request, listener);
 	}
 
 	/** Returns the job whose record has a key, or {@code null} for any other key. */
@@ -173,7 +189,7 @@ final class JobFolder {
 			request.addSuccess((number > 0 && jobs.isEmpty()) ? Requests.deleteOp(key)
 					: Requests.putOp(key, copyFromUtf8(value), lease));
 		});
-		this.client.writer().background().execute(Write.of(request.build()).idempotent().usingReserve());
+		this.writer.execute(Write.of(request.build()).idempotent().usingReserve());
 	}
 
 	/** See {@link Job.Host#read}. */
@@ -201,7 +217,7 @@ final class JobFolder {
 			return request.build();
 		}).idempotent();
 		// A job may be what makes room in a full store.
-		return this.client.writer().background().submit(write.usingReserve()).thenApply((response) -> {
+		return this.writer.submit(write.usingReserve()).thenApply((response) -> {
 			if (!response.getSucceeded()) {
 				throw new ConcurrentModificationException("The job's keys have changed, or its claim has ended");
 			}
@@ -217,23 +233,23 @@ final class JobFolder {
 						.addSuccess(Requests.putOp(recordKey(job), copyFromUtf8(JobRecord.REQUEST), lease))
 						.build())
 			.atMostOnce(WriteEvidence.NONE);
-		this.client.writer().background().execute(write.usingReserve());
+		this.writer.execute(write.usingReserve());
 	}
 
 	void setPaused(String job, boolean paused) {
 		RequestOp change = paused ? Requests.putOp(pauseKey(job), ByteString.EMPTY, 0)
 				: Requests.deleteOp(pauseKey(job));
-		this.client.writer().background().execute(Write.of(change).atMostOnce(WriteEvidence.NONE).usingReserve());
+		this.writer.execute(Write.of(change).atMostOnce(WriteEvidence.NONE).usingReserve());
 	}
 
 	/** The writes of a day share a lease. */
 	private Instant deadline(Duration timeToLive) {
-		Instant today = scheduler().timer().now().truncatedTo(ChronoUnit.DAYS);
+		Instant today = this.scheduler.timer().now().truncatedTo(ChronoUnit.DAYS);
 		return today.plus(Duration.ofDays(Math.min(timeToLive.toDays(), MAX_DAYS) + 2));
 	}
 
 	private TxnResponse read(Stream<RequestOp> reads) {
-		return this.client.reader().background().read(TxnRequest.newBuilder().addAllSuccess(reads.toList()).build());
+		return this.reader.read(TxnRequest.newBuilder().addAllSuccess(reads.toList()).build());
 	}
 
 	private static List<KvEntry> entries(TxnResponse found, int index) {

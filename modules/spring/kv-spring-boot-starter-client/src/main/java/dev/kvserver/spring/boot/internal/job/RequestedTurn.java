@@ -50,7 +50,9 @@ final class RequestedTurn implements KvWatchListener {
 				changed(event.isDelete() ? "" : event.entry().text());
 			}
 		}
-		if (!this.outcome.isDone() && events.stream().anyMatch(KvEvent::isDelete) && !this.scheduled.getAsBoolean()) {
+		// A candidate may have had any job until it wrote its list.
+		boolean listsChanged = events.stream().anyMatch((event) -> this.folder.jobOfRecord(event.keyText()) == null);
+		if (!this.outcome.isDone() && listsChanged && !this.scheduled.getAsBoolean()) {
 			fail("no running instance has the job any more", null);
 		}
 	}

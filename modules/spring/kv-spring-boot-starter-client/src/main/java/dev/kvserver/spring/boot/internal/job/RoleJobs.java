@@ -49,7 +49,7 @@ final class RoleJobs implements KvWatchListener {
 
 	private volatile @Nullable Roster roster;
 
-	/** Whether the store has a list or a pause, so that somebody has jobs. */
+	/** Whether the store has any key of a job, so that others need our list. */
 	private volatile boolean used;
 
 	/** Whether the store has rejected the last update for good, as for a permission. */
@@ -205,6 +205,10 @@ final class RoleJobs implements KvWatchListener {
 
 	@Override
 	public void onEvents(List<KvEvent> events) {
+		if (!this.used && !events.isEmpty()) {
+			this.used = true;
+			update();
+		}
 		for (KvEvent event : events) {
 			String job = folder().jobOfRecord(event.keyText());
 			JobRunner runner = (job != null) ? this.runners.get(job) : null;
@@ -224,7 +228,6 @@ final class RoleJobs implements KvWatchListener {
 		if (runner != null) {
 			runner.job().notePause(!event.isDelete());
 		}
-		this.used = true;
 		update();
 	}
 
@@ -252,7 +255,21 @@ final class RoleJobs implements KvWatchListener {
 	 * The right to run a job that was scheduled later. Its token is the place in the
 	 * job's queue, so that the tokens of a job's runners increase.
 	 */
-	private record Claim(KvOwnership candidacy, long token) implements KvOwnership {
+	private static final class Claim implements KvOwnership {
+
+		private final KvOwnership candidacy;
+
+		private final long token;
+
+		Claim(KvOwnership candidacy, long token) {
+			this.candidacy = candidacy;
+			this.token = token;
+		}
+
+		@Override
+		public long token() {
+			return this.token;
+		}
 
 		@Override
 		public String name() {

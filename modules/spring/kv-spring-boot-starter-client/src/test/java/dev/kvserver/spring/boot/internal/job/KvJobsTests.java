@@ -12,6 +12,7 @@ import dev.kvserver.spring.boot.internal.job.SampleJobs.Daily;
 import dev.kvserver.spring.boot.internal.job.SampleJobs.Frequent;
 import dev.kvserver.spring.boot.internal.job.SampleJobs.Hourly;
 import dev.kvserver.spring.boot.internal.job.SampleJobs.Reactive;
+import dev.kvserver.spring.boot.internal.job.SampleJobs.Unscheduled;
 import dev.kvserver.spring.boot.job.KvJobOutcome;
 import dev.kvserver.spring.boot.job.KvJobs;
 import dev.kvserver.testing.KeyLayoutPage;
@@ -116,6 +117,29 @@ class KvJobsTests extends JobInstances {
 			.withMessageContaining("no running instance has the job any more");
 		assertThatIllegalArgumentException().isThrownBy(() -> jobs.run(JOB));
 		assertThat(jobs.list()).isEmpty();
+	}
+
+	@Test
+	void recordAloneDoesNotKeepARequestWaiting() {
+		start("worker", Hourly.class).awaitLead().context.close();
+		KvJobs jobs = start("web", Unscheduled.class).jobs();
+		await().until(() -> jobs.list().isEmpty());
+		assertThatIllegalArgumentException().isThrownBy(() -> jobs.run(JOB));
+	}
+
+	@Test
+	void requestFailsWhenTheLastCandidateTurnsOutToLackTheJob() {
+		start("worker", Hourly.class).awaitLead().context.close();
+		try (KvElection starting = KvElection.join(this.client, "shop", "starting", (_) -> {
+		})) {
+			await().until(() -> starting.leadership() != null);
+			CompletableFuture<KvJobOutcome> outcome = web().run(JOB);
+			long lease = this.client.getAll("leaders/shop/").getFirst().lease();
+			this.client.put("leaders/%jobs/shop/%lists/" + Long.toHexString(lease), "");
+			assertThat(outcome).failsWithin(Duration.ofSeconds(30))
+				.withThrowableThat()
+				.withMessageContaining("no running instance has the job");
+		}
 	}
 
 	@Test
