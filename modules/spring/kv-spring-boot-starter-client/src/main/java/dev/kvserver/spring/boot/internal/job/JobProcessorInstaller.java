@@ -27,6 +27,10 @@ public final class JobProcessorInstaller implements BeanFactoryPostProcessor {
 	public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
 		for (String name : beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false)) {
 			if (beans.containsBeanDefinition(name) && isSprings(beans.getBeanDefinition(name))) {
+				if (beans.containsSingleton(name)) {
+					// A test has turned scheduling off with a mock.
+					continue;
+				}
 				RootBeanDefinition replacement = new RootBeanDefinition(JobProcessor.class);
 				replacement.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
 				replacement.getPropertyValues().addPropertyValues(beans.getBeanDefinition(name).getPropertyValues());

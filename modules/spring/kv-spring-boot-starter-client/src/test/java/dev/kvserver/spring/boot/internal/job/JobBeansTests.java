@@ -124,6 +124,17 @@ class JobBeansTests extends JobInstances {
 			.withMessageContainingAll("'jobs.run'", "use @EnableScheduling", "SchedulingConfigurer");
 	}
 
+	/** Registers the object as {@code @MockitoBean} does. */
+	@Test
+	void processorThatATestHasOverriddenStays() {
+		Instance blue = new Instance("blue");
+		OwnProcessor mock = new OwnProcessor();
+		blue.context.addBeanFactoryPostProcessor((beans) -> beans
+			.registerSingleton(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME, mock));
+		blue.context.refresh();
+		assertThat(blue.context.getBean(ScheduledTaskHolder.class)).isSameAs(mock);
+	}
+
 	private Instance withOwnProcessor(Class<?> jobs) {
 		Instance instance = new Instance("blue", "scheduling=false");
 		instance.context.registerBean(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME,
