@@ -65,7 +65,16 @@ public final class EtcdCallExecutor<T extends ServerBuilder<T>> implements Serve
 	 * Starts each call on the event loop, where gRPC looks up the method, and then moves
 	 * it to the pool unless its service never blocks.
 	 */
-	private record EventLoop(Set<String> nonBlocking, Executor pool) implements Executor, ServerCallExecutorSupplier {
+	private static final class EventLoop implements Executor, ServerCallExecutorSupplier {
+
+		private final Set<String> nonBlocking;
+
+		private final Executor pool;
+
+		EventLoop(Set<String> nonBlocking, Executor pool) {
+			this.nonBlocking = nonBlocking;
+			this.pool = pool;
+		}
 
 		/**
 		 * gRPC submits the events of a call as one task, which is an executor itself. It
