@@ -23,6 +23,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.grpc.server.GlobalServerInterceptor;
+import org.springframework.grpc.server.exception.GrpcExceptionHandler;
 import org.springframework.grpc.server.exception.GrpcExceptionHandlerInterceptor;
 import org.springframework.util.Assert;
 
@@ -162,7 +163,12 @@ public final class InterceptorBeans implements SmartInitializingSingleton {
 			return !this.context.containsBean(BuiltInInterceptors.OBSERVATION_BEAN)
 					&& new DeclaredBeans(factory()).isFromLibrary(BuiltInInterceptors.OBSERVATION_PREDICATE_BEAN);
 		}
-		return isLoginLimit(bean) || bean.getClass() == GrpcExceptionHandlerInterceptor.class;
+		if (bean.getClass() == GrpcExceptionHandlerInterceptor.class) {
+			// Only the application's interceptors throw exceptions for its handlers.
+			return ofApplication().isEmpty() || BeanFactoryUtils.beanNamesForTypeIncludingAncestors(this.context,
+					GrpcExceptionHandler.class).length == 0;
+		}
+		return isLoginLimit(bean);
 	}
 
 	boolean isLoginLimit(ServerInterceptor bean) {

@@ -32,6 +32,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
+import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthGrpc;
@@ -57,10 +58,12 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.grpc.server.GlobalServerInterceptor;
 import org.springframework.grpc.server.ServerBuilderCustomizer;
+import org.springframework.grpc.server.exception.GrpcExceptionHandler;
 import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
 import org.springframework.grpc.server.service.GrpcService;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 
 /** What runs on the event loops of Spring Boot's gRPC server, and what never does. */
 @Timeout(120)
@@ -109,6 +112,19 @@ class EventLoopTests {
 				assertThat(context.getBean(Threads.class).takeChanges()).hasSize(2).startsWith(LOOP);
 			}
 		});
+	}
+
+	@Test
+	void exceptionOfAnInterceptorThatNeverBlocksReachesTheHandlers() {
+		GrpcExceptionHandler handler = (exception) -> Status.PERMISSION_DENIED.asException();
+		this.contextRunner.withBean(Rejecting.class)
+			.withBean(GrpcExceptionHandler.class, () -> handler)
+			.run((context) -> {
+				try (GrpcClient client = new GrpcClient(connect(context))) {
+					assertThatRuntimeException().isThrownBy(() -> client.get("a"))
+						.withMessageContaining("PERMISSION_DENIED");
+				}
+			});
 	}
 
 	@ParameterizedTest
@@ -235,6 +251,21 @@ class EventLoopTests {
 	}
 
 	static final class Blocking extends Threads implements KvServerInterceptor {
+
+	}
+
+	static final class Rejecting implements KvServerInterceptor {
+
+		@Override
+		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+				ServerCallHandler<Q, A> next) {
+			throw new IllegalArgumentException("The tenant is missing");
+		}
+
+		@Override
+		public boolean isNonBlocking() {
+			return true;
+		}
 
 	}
 
