@@ -13,12 +13,20 @@ import dev.kvserver.spring.config.KvConfigs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.cloud.context.encrypt.EncryptorFactory;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.security.crypto.encrypt.TextEncryptor;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -66,6 +74,39 @@ class EncryptedValuesTests {
 					"kv.client.connect-timeout=" + encrypted("30s"))) {
 				assertThat(context.getBean(CloudApplication.Limit.class).value()).isEqualTo(3);
 			}
+		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "", "encrypt.key=development",
+			"#---\nspring.config.activate.on-profile=test\nencrypt.key=test" })
+	void importLeavesTheKeyOfAProfileToTheApplication(String otherKey, @TempDir Path directory) throws IOException {
+		Files.writeString(directory.resolve("application.properties"),
+				"spring.config.import=optional:kv:\n" + otherKey);
+		Files.writeString(directory.resolve("application-prod.properties"), KEY);
+		try (ConfigurableApplicationContext context = CloudApplication.run(NO_WEB, "spring.profiles.active=prod",
+				"spring.config.additional-location=" + directory.toUri())) {
+			String secret = context.getBean(TextEncryptor.class).encrypt("secret");
+			assertThat(new EncryptorFactory().create("key").decrypt(secret)).isEqualTo("secret");
+		}
+	}
+
+	@Test
+	void importUsesTheHandlerThatTheApplicationRegisters() {
+		BindHandler handler = new BindHandler() {
+
+			@Override
+			public Object onSuccess(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
+					Object result) {
+				return result.equals("ENC(abc)") ? "shop/" : result;
+			}
+
+		};
+		try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Object.class)
+			.addBootstrapRegistryInitializer((registry) -> registry.register(BindHandler.class, (_) -> handler))
+			.run("--" + NO_WEB, "--spring.config.import=optional:kv:", "--kv.config.prefix=ENC(abc)")) {
+			assertThat(context.getEnvironment().getPropertySources())
+				.anyMatch((source) -> source.getName().contains("shop/application"));
 		}
 	}
 

@@ -34,8 +34,8 @@ record ImportedProperty(String name, OriginTrackedValue value, KvEntry entry) {
 					: new ImportedProperty(this.name, OriginTrackedValue.of(plain, this.value.getOrigin()), this.entry);
 		}
 		catch (BindException ex) {
-			// The refresh may find the key in the file of a profile. Otherwise it fails,
-			// which undoes the change.
+			// The refresh may find a newer key in a file. Otherwise it fails, which
+			// undoes the change.
 			return this;
 		}
 	}

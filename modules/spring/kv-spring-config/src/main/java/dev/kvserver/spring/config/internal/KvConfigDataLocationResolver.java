@@ -19,8 +19,6 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.annotation.Order;
 import org.springframework.util.StringUtils;
 
-import static java.util.Objects.requireNonNullElse;
-
 /**
  * Resolves {@code kv:} to the configuration of this application, and {@code kv:any/path}
  * to the configuration at that path, both with their profiles.
@@ -51,8 +49,7 @@ final class KvConfigDataLocationResolver implements ConfigDataLocationResolver<K
 	public List<KvConfigDataResource> resolveProfileSpecific(ConfigDataLocationResolverContext context,
 			ConfigDataLocation location, Profiles profiles) {
 		Binder binder = context.getBinder();
-		BindHandler decryption = requireNonNullElse(context.getBootstrapContext().getOrElse(BindHandler.class, null),
-				BindHandler.DEFAULT);
+		BindHandler decryption = Decryption.of(context.getBootstrapContext());
 		KvConfigProperties properties = KvBindHandler.bindForImport(binder, decryption, "kv.config",
 				KvConfigProperties.class, "");
 		DocumentActivation activation = DocumentActivation.of(profiles.getAccepted(), binder);
