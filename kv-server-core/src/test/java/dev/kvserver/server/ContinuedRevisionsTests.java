@@ -152,6 +152,19 @@ class ContinuedRevisionsTests {
 	}
 
 	@Test
+	void importedSnapshotKeepsItsSmallRevisionsBeforeTheFirstWrite() throws IOException {
+		Path snapshot = this.directory.resolve("snapshot.db");
+		long saved;
+		try (KvServer server = KvServer.open(options().continueRevisions(false).build())) {
+			saved = putNumbers(server, 3);
+			server.saveSnapshot(snapshot);
+		}
+		KvServer.open(options("data").restore(RestoreOptions.of(snapshot)).continueRevisions(false).build()).close();
+
+		assertThat(write(options("data").keepSmallRevisions(true))).isEqualTo(saved + 1);
+	}
+
+	@Test
 	void compactionAtASkippedRevisionCountsBackFromTheEndOfTheSkip() {
 		long last;
 		try (KvServer server = KvServer.open(options("data").build())) {

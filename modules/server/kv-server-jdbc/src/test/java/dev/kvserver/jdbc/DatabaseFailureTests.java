@@ -106,6 +106,21 @@ class DatabaseFailureTests extends OnPostgres {
 	}
 
 	@Test
+	void smallRevisionsStaySmallAfterAStartAndALoss() {
+		KvServer first = startInstance();
+		long small = put(first, "kept", "");
+		KvServer survivor = startInstance(
+				(database, options) -> options.continueRevisions(true).keepSmallRevisions(true));
+		assertThat(put(survivor, "kept", "")).isEqualTo(small + 1);
+		first.close();
+		long given = loseAWriteUnnoticed(survivor);
+
+		this.database.network(survivor).release();
+
+		assertThat(putWhenPossible(survivor, "next")).isStrictlyBetween(given, (long) Integer.MAX_VALUE);
+	}
+
+	@Test
 	void lossIsFoundAlthoughAnotherInstanceHasWrittenMoreSince() {
 		KvServer survivor = startInstance();
 		long given = loseAWriteUnnoticed(survivor);

@@ -45,8 +45,8 @@ public class JdbcStoreProperties {
 	/**
 	 * Minimum revision of the store. If the store's revision is lower, it is raised to
 	 * this value at startup, which compacts the history. Only needed after a restore of
-	 * the database if 'continue-revisions' is disabled. Has no effect on a store that has
-	 * already reached this revision.
+	 * the database if the store's revisions do not come from the clock. Has no effect on
+	 * a store that has already reached this revision.
 	 */
 	private long minRevision;
 
