@@ -471,6 +471,8 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 		long compactRevision = response.getCompactRevision();
 		if (compactRevision > this.next && this.partial == null && this.idle.hadNoEventsBefore(compactRevision)) {
 			closeStream();
+			// This stream was behind, so its own answer may have overtaken events.
+			this.idle.reset();
 			advance(compactRevision);
 			subscribe();
 		}

@@ -112,6 +112,15 @@ class IdleWatchTests {
 	}
 
 	@Test
+	void answerOfAStreamThatWasBehindDoesNotCountOnTheNextOne() {
+		Stream second = reconnect(200);
+		second.answer(200);
+		second.compacted(50);
+		EventLog.next(this.streams).created(200).compacted(150);
+		assertThat(EventLog.next(this.log.compactions)).isEqualTo(150);
+	}
+
+	@Test
 	void serverWithoutTheRevisionOfTheAnswerMayHaveAnotherHistory() {
 		reconnect(99).compacted(50);
 		assertThat(EventLog.next(this.log.compactions)).isEqualTo(50);
