@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.sql.DataSource;
@@ -35,6 +36,7 @@ import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
 import org.springframework.dao.DuplicateKeyException;
+import org.springframework.dao.PessimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
@@ -67,7 +69,7 @@ class RevokedTokensTests {
 
 	private static final AtomicInteger connections = new AtomicInteger();
 
-	private static final AtomicInteger savepoints = new AtomicInteger();
+	private static final AtomicInteger checks = new AtomicInteger();
 
 	private static ConfigurableApplicationContext application;
 
@@ -144,7 +146,7 @@ class RevokedTokensTests {
 	@BeforeEach
 	void resetCounts() {
 		connections.set(0);
-		savepoints.set(0);
+		checks.set(0);
 	}
 
 	@Test
@@ -152,7 +154,7 @@ class RevokedTokensTests {
 		for (Runnable logout : logouts(this::insert)) {
 			resetCounts();
 			logout.run();
-			assertThat(savepoints).hasValue(1);
+			assertThat(checks).hasValue(1);
 			assertThat(this.revoked.get(this.token, Boolean.class)).isTrue();
 			assertThat(deleteRow()).isTrue();
 			this.revoked.clear();
@@ -161,10 +163,7 @@ class RevokedTokensTests {
 
 	@Test
 	void putIsReadAfterACaughtErrorOnlyIfItsRowIs() {
-		for (Runnable logout : logouts(() -> {
-			insert();
-			assertThatExceptionOfType(DuplicateKeyException.class).isThrownBy(this::insert);
-		})) {
+		for (Runnable logout : logouts(this::insertTwice)) {
 			logout.run();
 			assertThat(this.revoked.get(this.token) != null).isEqualTo(deleteRow()).isEqualTo(!this.source.aborts());
 			this.revoked.clear();
@@ -172,7 +171,43 @@ class RevokedTokensTests {
 	}
 
 	@Test
-	void transactionWithNothingToPublishSetsNoSavepoint() {
+	void putIsNotReadAfterASilentRollbackButAfterItsRetry() {
+		for (Runnable logout : logouts(this.source.aborts() ? this::insertTwice : this::insertAndLoseADeadlock)) {
+			logout.run();
+			assertThat(this.revoked.get(this.token)).isNull();
+			assertThat(deleteRow()).isFalse();
+			inTransaction(() -> this.tokens.revoke(this.token, this::insert));
+			assertThat(this.revoked.get(this.token, Boolean.class)).isTrue();
+			assertThat(deleteRow()).isTrue();
+			this.revoked.clear();
+		}
+	}
+
+	private void insertTwice() {
+		insert();
+		assertThatExceptionOfType(DuplicateKeyException.class).isThrownBy(this::insert);
+	}
+
+	/** The database rolls back the transaction that has written less. */
+	private void insertAndLoseADeadlock() {
+		insert();
+		CompletableFuture<?> written = new CompletableFuture<>();
+		CompletableFuture<?> winner = CompletableFuture
+			.runAsync(() -> new TransactionTemplate(this.source.transactions()).executeWithoutResult((status) -> {
+				status.setRollbackOnly();
+				for (int i = 0; i < 20; i++) {
+					insert("other " + i);
+				}
+				written.complete(null);
+				insert();
+			}), (task) -> new Thread(task).start());
+		CompletableFuture.anyOf(written, winner).join();
+		assertThatExceptionOfType(PessimisticLockingFailureException.class).isThrownBy(() -> insert("other 0"));
+		winner.join();
+	}
+
+	@Test
+	void transactionWithNothingToPublishIsNotChecked() {
 		this.revoked.put(this.token, true);
 		inTransaction(() -> {
 			insert();
@@ -182,7 +217,7 @@ class RevokedTokensTests {
 		TransactionTemplate readOnly = new TransactionTemplate(this.source.transactions());
 		readOnly.setReadOnly(true);
 		readOnly.executeWithoutResult((status) -> this.revoked.put(this.token, true));
-		assertThat(savepoints).hasValue(0);
+		assertThat(checks).hasValue(0);
 		assertThat(this.revoked.get(this.token, Boolean.class)).isTrue();
 	}
 
@@ -198,8 +233,7 @@ class RevokedTokensTests {
 		Source other = requireNonNull(sources.get(this.source.aborts() ? "JDBC on MariaDB" : "JDBC on PostgreSQL"));
 		inTransaction(() -> {
 			this.revoked.put(this.token, true);
-			insert();
-			assertThatExceptionOfType(DuplicateKeyException.class).isThrownBy(this::insert);
+			insertTwice();
 			new TransactionTemplate(other.transactions())
 				.executeWithoutResult((status) -> this.revoked.put("other " + this.token, true));
 		});
@@ -224,7 +258,11 @@ class RevokedTokensTests {
 	}
 
 	private void insert() {
-		new JdbcTemplate(this.source.dataSource()).update("insert into revoked values (?)", this.token);
+		insert(this.token);
+	}
+
+	private void insert(String row) {
+		new JdbcTemplate(this.source.dataSource()).update("insert into revoked values (?)", row);
 	}
 
 	private boolean deleteRow() {
@@ -259,8 +297,8 @@ class RevokedTokensTests {
 			Connection target = super.getConnection();
 			return (Connection) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] { Connection.class },
 					(proxy, method, arguments) -> {
-						if (method.getName().equals("setSavepoint")) {
-							savepoints.incrementAndGet();
+						if (List.of("setSavepoint", "createStatement").contains(method.getName())) {
+							checks.incrementAndGet();
 						}
 						try {
 							return method.invoke(target, arguments);

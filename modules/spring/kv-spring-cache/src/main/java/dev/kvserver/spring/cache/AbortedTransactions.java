@@ -1,7 +1,10 @@
 package dev.kvserver.spring.cache;
 
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Set;
 
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -20,14 +23,21 @@ import org.springframework.util.ClassUtils;
 /**
  * Finds out whether a commit will be a rollback. After an error that the application has
  * caught, PostgreSQL refuses all statements, but reports success for the commit. Setting
- * a savepoint is a statement that every other database accepts without an effect. Only
- * loaded if {@code spring-jdbc} is on the class path.
+ * a savepoint is a statement that every other database accepts without an effect.
+ * <p>
+ * After a deadlock, MariaDB and MySQL roll back and go on with a new transaction. They
+ * only show that until the next statement. Only loaded if {@code spring-jdbc} is on the
+ * class path.
  */
 final class AbortedTransactions {
 
 	private static final Log logger = LogFactory.getLog(AbortedTransactions.class);
 
 	private static final String IN_FAILED_TRANSACTION = "25P02";
+
+	private static final Set<String> MYSQL_PRODUCTS = Set.of("MariaDB", "MySQL");
+
+	private static final int MYSQL_DEADLOCK = 1213;
 
 	private static final ClassLoader LOADER = AbortedTransactions.class.getClassLoader();
 
@@ -46,17 +56,30 @@ final class AbortedTransactions {
 		}
 		try {
 			ConnectionHolder holder = jdbc.getConnectionHolder();
+			if ((HIBERNATE && Sessions.isUnconnected(manager)) || isUnconnected(holder.getConnection())) {
+				return false;
+			}
+			Connection connection = holder.getConnection();
+			if (MYSQL_PRODUCTS.contains(connection.getMetaData().getDatabaseProductName())) {
+				return lastErrorIsADeadlock(connection);
+			}
 			// A pool discards a connection that has refused an unsupported feature.
-			if (!(HIBERNATE && Sessions.isUnconnected(manager)) && !isUnconnected(holder.getConnection())
-					&& holder.supportsSavepoints()) {
-				holder.getConnection().setSavepoint();
+			if (holder.supportsSavepoints()) {
+				connection.setSavepoint();
 			}
 			return false;
 		}
 		catch (SQLException | RuntimeException ex) {
 			// If anything else is wrong with the connection, the commit reports it.
-			logger.debug("The savepoint before a commit has failed", ex);
+			logger.debug("The check before a commit has failed", ex);
 			return ex instanceof SQLException failure && IN_FAILED_TRANSACTION.equals(failure.getSQLState());
+		}
+	}
+
+	private static boolean lastErrorIsADeadlock(Connection connection) throws SQLException {
+		try (Statement statement = connection.createStatement();
+				ResultSet errors = statement.executeQuery("SHOW ERRORS")) {
+			return errors.next() && errors.getInt("Code") == MYSQL_DEADLOCK;
 		}
 	}
 
