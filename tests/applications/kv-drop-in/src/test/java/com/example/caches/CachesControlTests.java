@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
+import dev.kvserver.spring.cache.KvCacheManager;
 import org.junit.jupiter.api.Test;
 import org.reactivestreams.Publisher;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -67,10 +68,17 @@ class CachesControlTests {
 	}
 
 	@Test
-	void usersInCachedCollectionsLogInRepeatedly() {
+	void usersInCachedCollectionsLogInRepeatedly(@Autowired CacheManager caches) {
 		assertLogsInRepeatedly((name) -> this.service.users(name).getFirst());
 		assertLogsInRepeatedly((name) -> this.service.pageOfUsers(name).getContent().getFirst());
 		assertLogsInRepeatedly((name) -> this.service.usersByRole(name).values().iterator().next()[0]);
+		// Redis cannot serialize an unpaged page.
+		if (caches instanceof KvCacheManager) {
+			assertLogsInRepeatedly((name) -> this.service.allUsers(name).getContent().getFirst());
+			Page<UserDetails> page = this.service.allUsers(this.id);
+			assertThat(requireNonNull(caches.getCache("users")).get("all " + this.id, Object.class)).isEqualTo(page)
+				.isNotSameAs(page);
+		}
 	}
 
 	@Test
@@ -172,6 +180,11 @@ class CachesControlTests {
 		@Cacheable(cacheNames = "users", key = "'page ' + #name")
 		public Page<UserDetails> pageOfUsers(String name) {
 			return new PageImpl<>(users(name), PageRequest.ofSize(1), 1);
+		}
+
+		@Cacheable(cacheNames = "users", key = "'all ' + #name")
+		public Page<UserDetails> allUsers(String name) {
+			return new PageImpl<>(users(name));
 		}
 
 		@Cacheable(cacheNames = "users", key = "'roles ' + #name")

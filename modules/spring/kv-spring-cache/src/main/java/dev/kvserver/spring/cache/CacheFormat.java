@@ -32,11 +32,12 @@ record CacheFormat(String namePrefix, KvCodec<Object> codec, boolean copiesAll, 
 			throw new IllegalArgumentException("The settings for Redis do not allow null in this cache. "
 					+ "Add unless = \"#result == null\" to the annotation");
 		}
-		if (value == null || !(this.copiesAll || Credentials.areIn(value))) {
+		if (value == null || !(this.copiesAll || ErasablePasswords.areIn(value))) {
 			return value;
 		}
 		try {
-			return new EncodedValue(this.codec, this.codec.encode(value));
+			KvCodec<Object> copier = this.copiesAll ? this.codec : ErasablePasswords.codecFor(value, this.codec);
+			return new EncodedValue(copier, copier.encode(value));
 		}
 		catch (IllegalArgumentException ex) {
 			if (this.copiesAll) {

@@ -1,20 +1,26 @@
 package dev.kvserver.spring.cache;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import dev.kvserver.client.value.KvCodec;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.data.domain.PageImpl;
+import org.springframework.data.domain.Slice;
+import org.springframework.data.domain.SliceImpl;
 import org.springframework.util.ClassUtils;
 
 /**
  * Finds the objects of Spring Security whose password is erased after each login. A value
  * with such an object is always copied.
  */
-final class Credentials {
+final class ErasablePasswords {
 
 	/** Ends the search in a collection that contains itself. */
 	private static final int MAX_DEPTH = 3;
@@ -23,17 +29,22 @@ final class Credentials {
 
 	private static final @Nullable Class<?> PAGE = find("org.springframework.data.domain.Slice");
 
-	private Credentials() {
+	private ErasablePasswords() {
 	}
 
 	private static @Nullable Class<?> find(String name) {
-		ClassLoader loader = Credentials.class.getClassLoader();
+		ClassLoader loader = ErasablePasswords.class.getClassLoader();
 		return ClassUtils.isPresent(name, loader) ? ClassUtils.resolveClassName(name, loader) : null;
 	}
 
 	/** Whether a value is such an object, or has one among its elements. */
 	static boolean areIn(@Nullable Object value) {
 		return CONTAINER != null && contains(CONTAINER, value, MAX_DEPTH);
+	}
+
+	/** Returns the codec that copies such a value. */
+	static KvCodec<Object> codecFor(Object value, KvCodec<Object> codec) {
+		return (PAGE != null) ? Pages.codecFor(value, codec) : codec;
 	}
 
 	private static boolean contains(Class<?> type, @Nullable Object value, int depth) {
@@ -64,6 +75,27 @@ final class Credentials {
 			case Iterable<?> page when PAGE != null && PAGE.isInstance(page) -> page;
 			default -> List.of();
 		};
+	}
+
+	/** A separate class, so that the outer one can be loaded without Spring Data. */
+	private static final class Pages {
+
+		/**
+		 * An unpaged page cannot be serialized, so only its content is. The class of any
+		 * other page could be lost in {@link Slice#map}.
+		 */
+		static KvCodec<Object> codecFor(Object value, KvCodec<Object> codec) {
+			if (!(value instanceof Slice<?> page && page.getPageable().isUnpaged()
+					&& (page.getClass() == PageImpl.class || page.getClass() == SliceImpl.class))) {
+				return codec;
+			}
+			Slice<Boolean> shape = page.map((element) -> true);
+			return KvCodec.of((same) -> codec.encode(new ArrayList<>(((Slice<?>) same).getContent())), (bytes) -> {
+				Iterator<?> copies = ((List<?>) codec.decode(bytes)).iterator();
+				return shape.map((place) -> copies.next());
+			});
+		}
+
 	}
 
 }
