@@ -85,6 +85,7 @@ public final class CommandProcess extends RestartableProcess {
 	}
 
 	/** Returns the directory in which it runs. */
+	@Override
 	public Path workingDirectory() {
 		return directory();
 	}
