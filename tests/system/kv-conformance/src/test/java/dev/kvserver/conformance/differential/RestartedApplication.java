@@ -3,6 +3,7 @@ package dev.kvserver.conformance.differential;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -90,18 +91,18 @@ final class RestartedApplication implements AutoCloseable {
 			case CompactionRequest compaction ->
 				compaction.getRevision() >= 0 && compaction.getRevision() <= this.run.state().compactRevision()
 						&& this.run.state().compactRevision() <= 1;
+			// etcd only accepts the revision -1 in a transaction until it first compacts.
+			case TxnRequest txn when this.run.state().compactRevision() <= 1 && reads(txn, (revision) -> revision == -1) -> true;
 			// A transaction that passes the log lacks the history before the latest
 			// start.
-			case TxnRequest txn -> !operations(txn).allMatch(RequestOp::hasRequestRange) && readsBeforeStart(txn);
+			case TxnRequest txn -> !operations(txn).allMatch(RequestOp::hasRequestRange) && reads(txn, (revision) -> revision > 0 && revision < this.startRevision);
 			default -> false;
 		};
 	}
 
-	private boolean readsBeforeStart(TxnRequest txn) {
-		return operations(txn).anyMatch((operation) -> {
-			long revision = operation.getRequestRange().getRevision();
-			return (revision > 0 && revision < this.startRevision) || readsBeforeStart(operation.getRequestTxn());
-		});
+	private static boolean reads(TxnRequest txn, LongPredicate revision) {
+		return operations(txn).anyMatch((operation) -> revision.test(operation.getRequestRange().getRevision())
+				|| reads(operation.getRequestTxn(), revision));
 	}
 
 	private static Stream<RequestOp> operations(TxnRequest txn) {
