@@ -35,7 +35,7 @@ final class RestartedApplication implements AutoCloseable {
 
 	private final Supplier<StoreOptions> store;
 
-	private final RevisionMapping mapping = new RevisionMapping();
+	private final RevisionMapping mapping;
 
 	private final List<KvServer> servers = new ArrayList<>();
 
@@ -48,6 +48,7 @@ final class RestartedApplication implements AutoCloseable {
 		this.run = run;
 		this.instances = instances;
 		this.store = store;
+		this.mapping = new RevisionMapping(() -> run.state().compactRevision());
 		run.leaveOut(this::isKnownDifference);
 	}
 

@@ -2,6 +2,7 @@ package dev.kvserver.conformance.differential;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongBiFunction;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -31,6 +32,13 @@ final class RevisionMapping implements ClientInterceptor {
 
 	private final List<Start> starts = new CopyOnWriteArrayList<>();
 
+	private final LongSupplier compactRevision;
+
+	/** Takes the revision at which the reference is compacted. */
+	RevisionMapping(LongSupplier compactRevision) {
+		this.compactRevision = compactRevision;
+	}
+
 	/** Notes the revisions of both sides after a start of the candidate. */
 	void skipped(long reference, long candidate) {
 		assertThat(candidate).as("the revision after a start").isGreaterThan(latest(reference) + 1);
@@ -54,13 +62,23 @@ final class RevisionMapping implements ClientInterceptor {
 
 	private long toCandidate(FieldDescriptor field, long reference) {
 		return switch (field.getFullName()) {
-			// A client resumes after the last revision that it has received.
-			case "etcdserverpb.WatchCreateRequest.start_revision" -> (reference > 1) ? earliest(reference - 1) + 1 : 1;
+			case "etcdserverpb.WatchCreateRequest.start_revision" -> startOfWatch(reference);
 			case "etcdserverpb.RangeRequest.revision" -> latest(reference);
 			case "etcdserverpb.CompactionRequest.revision" ->
 				(reference % 2 == 0) ? earliest(reference) : subtracted(reference);
 			default -> earliest(reference);
 		};
+	}
+
+	/**
+	 * A client resumes after the last revision that it has received. If a skip lies
+	 * between that and the compacted revision, only the latter is still available.
+	 */
+	private long startOfWatch(long reference) {
+		if (reference == 1) {
+			return 1;
+		}
+		return (reference == this.compactRevision.getAsLong()) ? earliest(reference) : earliest(reference - 1) + 1;
 	}
 
 	/**
