@@ -92,13 +92,20 @@ final class RestartedApplication implements AutoCloseable {
 			case CompactionRequest compaction ->
 				compaction.getRevision() >= 0 && compaction.getRevision() <= this.run.state().compactRevision()
 						&& this.run.state().compactRevision() <= 1;
-			// etcd only accepts the revision -1 in a transaction until it first compacts.
-			case TxnRequest txn when this.run.state().compactRevision() <= 1 && reads(txn, (revision) -> revision == -1) -> true;
-			// A transaction that passes the log lacks the history before the latest
-			// start.
-			case TxnRequest txn -> !operations(txn).allMatch(RequestOp::hasRequestRange) && reads(txn, (revision) -> revision > 0 && revision < this.startRevision);
+			case TxnRequest txn -> readsMinusOneTooEarly(txn) || readsBeforeStart(txn);
 			default -> false;
 		};
+	}
+
+	/** In a transaction, etcd accepts the revision -1 until it first compacts. */
+	private boolean readsMinusOneTooEarly(TxnRequest txn) {
+		return this.run.state().compactRevision() <= 1 && reads(txn, (revision) -> revision == -1);
+	}
+
+	/** A transaction that passes the log lacks the history before the latest start. */
+	private boolean readsBeforeStart(TxnRequest txn) {
+		return !operations(txn).allMatch(RequestOp::hasRequestRange)
+				&& reads(txn, (revision) -> revision > 0 && revision < this.startRevision);
 	}
 
 	private static boolean reads(TxnRequest txn, LongPredicate revision) {
