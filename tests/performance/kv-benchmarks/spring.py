@@ -13,7 +13,8 @@ NAMES = {'CHANGE': 'session request that changes', 'CLICK': 'session request tha
          'COUNT': 'one counter', 'LIMITS': 'rate limit', 'LOCKED': '@KvLocked',
          'LOCKED_BESIDE_CACHE': '@KvLocked beside a cache', 'MANY_LOCKS': '200 locks in one call',
          'HIT': 'local cache hit', 'HIT_IN_TRANSACTION': 'local cache hit in a transaction',
-         'MISS': 'shared cache miss', 'CACHE_PUT': 'transaction with a shared cache put'}
+         'MISS': 'shared cache miss', 'CACHE_PUT': 'transaction with a shared cache put',
+         'REQUEST_LOCK': 'lock of a web request', 'LISTENED_LOGIN': 'form, login and logout', 'JOB_TURN': 'turn'}
 
 
 @dataclass(frozen=True)
@@ -78,9 +79,12 @@ def spring_cells(set_ups: Sequence[str], cells: Sequence[str], seconds: float,
 JDBC = "Spring's JDBC modules"
 SPRING_PAIRS = [
     SpringPair('Spring on one node', 'Redis', ('KV', 'REDIS'), 1,
-               [*rows('CHANGE CLICK LIMITS LOCKED MISS CACHE_PUT', 8, 1), *rows('COUNT', 32, 8, 1),
+               [*rows('CHANGE CLICK LIMITS LOCKED REQUEST_LOCK MISS CACHE_PUT', 8, 1), *rows('COUNT', 32, 8, 1),
                 *rows('HIT HIT_IN_TRANSACTION', 1, peer='Caffeine')]),
+    SpringPair('Sessions with a listener', 'Redis', ('LISTENERS_KV', 'LISTENERS_REDIS'), 1,
+               rows('LISTENED_LOGIN', 8, 1)),
     SpringPair('Spring on PostgreSQL', JDBC, ('POSTGRES_KV', 'POSTGRES_JDBC'), 1,
-               rows('CHANGE CLICK LOGIN PUT SPREAD_UPDATE LOCKED LOCKED_BESIDE_CACHE MANY_LOCKS', 8, 1)),
+               rows('CHANGE CLICK LOGIN PUT SPREAD_UPDATE LOCKED REQUEST_LOCK LOCKED_BESIDE_CACHE MANY_LOCKS', 8, 1)),
+    SpringPair('A job on PostgreSQL', 'ShedLock', ('JOBS_KV', 'JOBS_JDBC'), 1, rows('JOB_TURN', 1)),
     SpringPair('Spring on PostgreSQL with three instances', JDBC, ('DATABASE_KV', 'DATABASE_JDBC'), 3,
                rows('CHANGE LOCKED', 8))]

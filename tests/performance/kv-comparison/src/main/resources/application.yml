@@ -10,3 +10,4 @@ logging.threshold.console: off # the output is for the driver
 ---
 spring.config.activate.on-profile: redis | hazelcast | jdbc
 kv.server.mode: external
+spring.autoconfigure.exclude: dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration

@@ -47,6 +47,11 @@ interface Backend {
 		acquire(name).run();
 	}
 
+	/** Handles an empty web request under a lock. */
+	default void lockedRequest(String name) {
+		locked(name);
+	}
+
 	/** Does nothing under several locks, whose names are sorted. */
 	default void lockedAll(List<String> names) {
 		names.stream().map(this::acquire).toList().reversed().forEach(Runnable::run);

@@ -10,6 +10,8 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.kvserver.testing.DatabaseServer;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.cache.CacheManager;
@@ -32,8 +34,9 @@ import org.springframework.transaction.support.TransactionTemplate;
 import static java.util.Objects.requireNonNull;
 
 /**
- * PostgreSQL without KV Server: Spring Session JDBC, Spring Integration's locks, and a
- * row for each value. The pool has Spring Boot's default of ten connections.
+ * PostgreSQL without KV Server: Spring Session JDBC, Spring Integration's locks,
+ * ShedLock, and a row for each value. The pool has Spring Boot's default of ten
+ * connections.
  */
 @Configuration(proxyBeanMethods = false)
 @Profile("jdbc")
@@ -68,7 +71,9 @@ class JdbcBackend implements Backend {
 			.execute(database);
 		new JdbcTemplate(database).execute("""
 				CREATE TABLE entry (name TEXT PRIMARY KEY, value TEXT NOT NULL, version BIGINT NOT NULL);
-				CREATE TABLE counter (name TEXT PRIMARY KEY, value BIGINT NOT NULL)""");
+				CREATE TABLE counter (name TEXT PRIMARY KEY, value BIGINT NOT NULL);
+				CREATE TABLE shedlock (name TEXT PRIMARY KEY, lock_until TIMESTAMP NOT NULL,
+					locked_at TIMESTAMP NOT NULL, locked_by TEXT NOT NULL)""");
 	}
 
 	@Bean
@@ -76,6 +81,12 @@ class JdbcBackend implements Backend {
 		JdbcIndexedSessionRepository sessions = new JdbcIndexedSessionRepository(this.jdbc, this.transactions);
 		new PostgreSqlJdbcIndexedSessionRepositoryCustomizer().customize(sessions);
 		return sessions;
+	}
+
+	@Bean
+	LockProvider lockProvider() {
+		return new JdbcTemplateLockProvider(
+				JdbcTemplateLockProvider.Configuration.builder().withJdbcTemplate(this.jdbc).usingDbTime().build());
 	}
 
 	@Bean

@@ -33,6 +33,8 @@ class KvBackend implements Backend {
 
 	private final KvLocks locks;
 
+	private final LockedRequests requests;
+
 	private final ObjectProvider<KvServer> server;
 
 	private final ObjectProvider<ProxyManager<String>> buckets;
@@ -42,6 +44,7 @@ class KvBackend implements Backend {
 		this.values = KvValues.of(client, "values/", KvCodec.text());
 		this.counters = new KvCounters(client);
 		this.locks = locks;
+		this.requests = new LockedRequests(locks);
 		this.server = server;
 		this.buckets = buckets;
 	}
@@ -84,6 +87,11 @@ class KvBackend implements Backend {
 	@Override
 	@KvLocked("#name")
 	public void locked(String name) {
+	}
+
+	@Override
+	public void lockedRequest(String name) {
+		this.requests.send(name);
 	}
 
 	@Override

@@ -130,6 +130,7 @@ class RedisBackend implements Backend {
 	}
 
 	@Bean
+	@Profile("!listeners")
 	RedisSessionRepository sessionRepository(LettuceConnectionFactory factory) {
 		RedisTemplate<String, Object> template = new RedisTemplate<>();
 		template.setConnectionFactory(factory);

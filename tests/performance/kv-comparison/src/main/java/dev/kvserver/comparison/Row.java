@@ -9,6 +9,9 @@ enum Row {
 	/** The three requests of a form, a login and a logout. */
 	LOGIN,
 
+	/** The same through the servlet filter, with a listener for sessions. */
+	LISTENED_LOGIN,
+
 	/** Typed values, of which callers rarely choose the same one. */
 	PUT, SPREAD_UPDATE,
 
@@ -27,6 +30,9 @@ enum Row {
 	 */
 	LOCKED,
 
+	/** The same for a web request. */
+	REQUEST_LOCK,
+
 	/** The same after a cache hit, with one lock and with 200. */
 	LOCKED_BESIDE_CACHE, MANY_LOCKS,
 
@@ -34,14 +40,17 @@ enum Row {
 	HIT, HIT_IN_TRANSACTION, MISS,
 
 	/** A transaction that puts a value into a shared cache. */
-	CACHE_PUT;
+	CACHE_PUT,
+
+	/** A turn of an empty job that only one instance may run. */
+	JOB_TURN;
 
 	/** The threads in each instance, unless a cell names a number. */
 	int defaultCallers() {
 		return switch (this) {
-			case VISITOR, IDLE_LOCK, HIT, HIT_IN_TRANSACTION -> 1;
+			case VISITOR, IDLE_LOCK, HIT, HIT_IN_TRANSACTION, JOB_TURN -> 1;
 			case SHARED_LOCK -> 4;
-			case OWN_LOCKS, LOCKED, LOCKED_BESIDE_CACHE, MANY_LOCKS -> 8;
+			case OWN_LOCKS, LOCKED, REQUEST_LOCK, LOCKED_BESIDE_CACHE, MANY_LOCKS -> 8;
 			default -> Workloads.THREADS;
 		};
 	}

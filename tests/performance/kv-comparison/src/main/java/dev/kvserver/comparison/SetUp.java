@@ -16,6 +16,9 @@ enum SetUp {
 	/** One node, durable. */
 	KV, KV_EXTERNAL, REDIS,
 
+	/** The same, with a listener for sessions. */
+	LISTENERS_KV, LISTENERS_REDIS,
+
 	/** One node, in memory. */
 	HAZELCAST,
 
@@ -25,7 +28,10 @@ enum SetUp {
 	/** One instance and PostgreSQL, with and without KV Server. */
 	POSTGRES_KV, POSTGRES_JDBC,
 
-	/** The same with three instances. */
+	/** The same, with a job. */
+	JOBS_KV, JOBS_JDBC,
+
+	/** Three instances and PostgreSQL. */
 	DATABASE_KV, DATABASE_JDBC,
 
 	/** The same, with 1 ms added to each round trip to PostgreSQL. */
@@ -48,7 +54,8 @@ enum SetUp {
 	/** Starts the processes, and returns the instances that run the workloads. */
 	List<Instance> start(Processes processes) throws Exception {
 		return switch (this) {
-			case KV -> List.of(processes.application("kv", STANDALONE, NO_PORT, dataDirectory(processes)));
+			case KV -> oneNode(processes, "kv");
+			case LISTENERS_KV -> oneNode(processes, "kv,listeners");
 			case KV_EXTERNAL -> {
 				String address = HOST + ":" + Ports.reserve();
 				processes
@@ -58,14 +65,16 @@ enum SetUp {
 				yield List.of(processes.application("kv", "kv.server.mode=external", SECRET,
 						"kv.client.endpoints=http://" + address));
 			}
-			case REDIS -> List
-				.of(processes.application("redis", "redis.uri=redis://" + HOST + ":" + processes.redis(false, SYNCED)));
+			case REDIS -> oneRedis(processes, "redis");
+			case LISTENERS_REDIS -> oneRedis(processes, "redis,listeners");
 			case THREE_KV -> kvCluster(processes);
 			case THREE_REDIS -> redisCluster(processes);
 			case THREE_ETCD -> etcdCluster(processes);
 			case HAZELCAST -> List.of(processes.application("hazelcast", "hazelcast.port=" + Ports.reserve()));
 			case POSTGRES_KV -> withDatabase(processes, 1, "kv", processes.postgres());
 			case POSTGRES_JDBC -> withDatabase(processes, 1, "jdbc", processes.postgres());
+			case JOBS_KV -> withDatabase(processes, 1, "kv,jobs", processes.postgres());
+			case JOBS_JDBC -> withDatabase(processes, 1, "jdbc,jobs", processes.postgres());
 			case DATABASE_KV -> withDatabase(processes, 3, "kv", processes.postgres());
 			case DATABASE_JDBC -> withDatabase(processes, 3, "jdbc", processes.postgres());
 			case DELAYED_KV -> withDatabase(processes, 3, "kv", processes.delayedPostgres());
@@ -75,9 +84,18 @@ enum SetUp {
 		};
 	}
 
+	private static List<Instance> oneNode(Processes processes, String profile) throws IOException {
+		return List.of(processes.application(profile, STANDALONE, NO_PORT, dataDirectory(processes)));
+	}
+
+	private static List<Instance> oneRedis(Processes processes, String profile) throws IOException {
+		String uri = "redis://" + HOST + ":" + processes.redis(false, SYNCED);
+		return List.of(processes.application(profile, "redis.uri=" + uri));
+	}
+
 	private static List<Instance> withDatabase(Processes processes, int count, String profile, String url)
 			throws Exception {
-		if (profile.equals("jdbc")) {
+		if (profile.startsWith("jdbc")) {
 			JdbcBackend.createTables(url);
 		}
 		List<Instance> instances = new ArrayList<>();

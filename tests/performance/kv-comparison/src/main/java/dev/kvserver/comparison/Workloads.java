@@ -14,13 +14,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.function.SingletonSupplier;
 
 import static java.util.Objects.requireNonNull;
 
@@ -59,6 +62,10 @@ class Workloads {
 
 	private final Sessions sessions;
 
+	private final Supplier<ListenedSessions> listened;
+
+	private final Jobs jobs;
+
 	private final CachedMethods cached;
 
 	private final TransactionTemplate transactions;
@@ -67,11 +74,13 @@ class Workloads {
 
 	private final Map<String, Bucket> buckets = new ConcurrentHashMap<>();
 
-	Workloads(Backend backend, Locks locks, Sessions sessions, CachedMethods cached,
-			PlatformTransactionManager transactions) {
+	Workloads(Backend backend, Locks locks, Sessions sessions, ObjectProvider<ListenedSessions> listened, Jobs jobs,
+			CachedMethods cached, PlatformTransactionManager transactions) {
 		this.backend = backend;
 		this.locks = locks;
 		this.sessions = sessions;
+		this.listened = SingletonSupplier.of(listened::getObject);
+		this.jobs = jobs;
 		this.cached = cached;
 		this.transactions = new TransactionTemplate(transactions);
 	}
@@ -96,6 +105,7 @@ class Workloads {
 			case CHANGE -> first ? forEach(Sessions.USERS, this.sessions::create) : 0;
 			case VISITOR -> first ? forEach(1, this.sessions::create) : 0;
 			case CLICK -> first ? logIn() : 0;
+			case LISTENED_LOGIN -> first ? this.listened.get().check() : 0;
 			case PUT, SPREAD_UPDATE ->
 				first ? forEach(ITEMS.length, (i) -> this.backend.put(ITEMS[i], "0 " + VALUE)) : 0;
 			default -> 0;
@@ -131,6 +141,7 @@ class Workloads {
 			case CLICK -> (_) -> this.sessions.click();
 			case VISITOR -> (_) -> this.sessions.change(0);
 			case LOGIN -> (_) -> this.sessions.visit();
+			case LISTENED_LOGIN -> (_) -> this.listened.get().visit();
 			case PUT -> (random) -> this.backend.put(any(ITEMS, random), random.nextInt() + " " + VALUE);
 			case SPREAD_UPDATE -> (random) -> this.backend.update(any(ITEMS, random), Workloads::addOne);
 			case UPDATE ->
@@ -142,6 +153,7 @@ class Workloads {
 			case LIMITS -> (random) -> take(any(CLIENTS, random));
 			case OWN_LOCKS, IDLE_LOCK -> (_) -> this.backend.acquire(Locks.ownName()).run();
 			case LOCKED -> (_) -> this.backend.locked(Locks.ownName());
+			case REQUEST_LOCK -> (_) -> this.backend.lockedRequest(Locks.ownName());
 			case LOCKED_BESIDE_CACHE -> (_) -> {
 				this.cached.local(KEYS[0]);
 				this.backend.locked(Locks.ownName());
@@ -153,6 +165,7 @@ class Workloads {
 			case MISS -> (_) -> this.cached.shared(UUID.randomUUID().toString());
 			case CACHE_PUT ->
 				(random) -> this.transactions.executeWithoutResult((_) -> this.cached.update(any(KEYS, random)));
+			case JOB_TURN -> (_) -> this.jobs.awaitTurn();
 			case HIT, HIT_IN_TRANSACTION, SHARED_LOCK -> throw new IllegalArgumentException(row + " has its own load");
 		};
 	}
