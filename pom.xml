@@ -639,7 +639,7 @@
 			<!-- Adds the tests that take long or run on real time, but need only a JDK. -->
 			<id>integration</id>
 			<properties>
-				<groups>none() | integration | stress | faults</groups>
+				<groups>none() | integration | more-integration | stress | faults</groups>
 				<class-archive.skip>false</class-archive.skip>
 			</properties>
 		</profile>

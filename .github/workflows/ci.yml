@@ -42,7 +42,7 @@ jobs:
           name: reports-${{ matrix.os }}
           path: '**/target/*-reports'
 
-  # A change gets the stages of ".ci/run", and three that only fit because jobs run in parallel. The night gets those of
+  # A change gets the stages of ".ci/run", and six that only fit because jobs run in parallel. The night gets those of
   # ".ci/run --all".
   select:
     runs-on: ubuntu-24.04
@@ -54,7 +54,8 @@ jobs:
         run: |
           case $GITHUB_EVENT_NAME in
             push | pull_request)
-              stages="$(.ci/run --list | sed -n 's/^For each change: //p') database one-fault upgrade" ;;
+              stages="$(.ci/run --list | sed -n 's/^For each change: //p')"
+              stages+=" more-integration more-clients more-samples database one-fault upgrade" ;;
             *) stages=$(cd .ci/stages && echo *) ;;
           esac
           stages=$(jq -cR 'split(" ") - ["verify", "build", "tools", "more-tools", "containers"]' <<<"$stages")

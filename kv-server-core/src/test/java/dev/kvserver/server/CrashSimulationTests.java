@@ -43,7 +43,7 @@ class CrashSimulationTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void nothingAcknowledgedIsLostAtAnyDiskCallInFull() {
 		nothingAcknowledgedIsLostAtAnyDiskCall(Share.FULL);
 	}
@@ -64,7 +64,7 @@ class CrashSimulationTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void logThatIsSyncedLaterOnlyLosesItsEndInFull() {
 		logThatIsSyncedLaterOnlyLosesItsEnd(Share.FULL);
 	}

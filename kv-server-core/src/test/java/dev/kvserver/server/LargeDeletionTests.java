@@ -36,7 +36,7 @@ class LargeDeletionTests {
 
 	/** The clock stands still, so the compaction waits for any time. */
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void theCompactionThatADeletionCausesWaitsForItsWatcher() {
 		KvServerOptions options = KvServerOptions.builder()
 			.memoryBytes(MemoryPlan.SMALL_BYTES)
@@ -67,7 +67,7 @@ class LargeDeletionTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
-	@Tag("integration")
+	@Tag("more-integration")
 	void writesReturnAfterTheKeysThatFilledTheHeapAreDeletedAtOnce(boolean onDisk, @TempDir Path directory) {
 		KvServerOptions.Builder options = KvServerOptions.builder()
 			.memoryBytes(MemoryPlan.SMALL_BYTES)

@@ -19,7 +19,7 @@ class ServerSimulationTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void allClientsReceiveTheSameHistoryDespiteCrashesInFull() {
 		allClientsReceiveTheSameHistoryDespiteCrashes(Share.FULL);
 	}

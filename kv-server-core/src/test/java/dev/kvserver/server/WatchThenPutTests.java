@@ -33,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * receive the event.
  */
 @Timeout(300)
-@Tag("integration")
+@Tag("more-integration")
 class WatchThenPutTests {
 
 	private static final int ROUNDS = 500 * Simulations.TIMES;

@@ -2,8 +2,8 @@ package dev.kvserver.testing;
 
 /**
  * How many of its cases a long loop checks, such as seeds or positions in a file. Such a
- * loop has two tests: one without a tag checks a small share, and one with the tag
- * {@code integration} and the suffix {@code InFull} checks all.
+ * loop has two tests: one without a tag checks a small share, and one with a tag and the
+ * suffix {@code InFull} checks all.
  */
 public enum Share {
 

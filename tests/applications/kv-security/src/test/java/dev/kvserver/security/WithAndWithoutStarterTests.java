@@ -24,7 +24,6 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Starts typical applications with and without the starter on their class path. Their
  * ports, responses, executors and auto-configurations only differ as the manual lists.
  */
-@Tag("integration")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "The open ports are read from /proc")
 class WithAndWithoutStarterTests {
 
@@ -57,23 +56,27 @@ class WithAndWithoutStarterTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void applicationWithoutAWebServer() throws Exception {
 		assertThat(changes(WEB + "|" + SECURITY, ALL_THAT_WE_BRING)).containsExactly("client port",
 				"anonymous put 200");
 	}
 
 	@Test
+	@Tag("more-integration")
 	void webApplicationWithTheActuator() throws Exception {
 		assertThat(changes(SECURITY, ALL_THAT_WE_BRING)).containsExactly("client port", "anonymous put 200");
 	}
 
 	@Test
+	@Tag("integration")
 	void webApplicationWithALogin() throws Exception {
 		assertThat(changes(OAUTH, ALL_THAT_WE_BRING)).containsExactly("client port", "anonymous put 403");
 		assertThat(this.log).content().contains("serves only health, version and metrics");
 	}
 
 	@Test
+	@Tag("more-integration")
 	void resourceServer() throws Exception {
 		assertThat(changes(NOTHING, OURS + "|" + GRPC_STARTER, sources(ObservedApplication.OwnInterceptors.class),
 				"--spring.security.oauth2.resourceserver.jwt.jwk-set-uri=http://localhost/keys"))
@@ -81,6 +84,7 @@ class WithAndWithoutStarterTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void applicationWithSpringBootsGrpcServer() throws Exception {
 		assertThat(changes(SECURITY, OURS, sources(ObservedApplication.BootServer.class),
 				"--spring.grpc.server.address=127.0.0.1", "--spring.grpc.server.port=0"))
@@ -88,6 +92,7 @@ class WithAndWithoutStarterTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void applicationWithItsOwnGrpcServerHasToDecide() throws Exception {
 		String advice = "spring.grpc.server.enabled=false";
 		assertThat(run(WEB + "|" + SECURITY, OWN_SERVER, "--spring.main.lazy-initialization=true")).isNotZero();
@@ -97,6 +102,7 @@ class WithAndWithoutStarterTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void applicationWithItsOwnGrpcServerCanExcludeTheGrpcStarter() throws Exception {
 		assertThat(changes(WEB + "|" + SECURITY + "|" + GRPC_STARTER, OURS, OWN_SERVER)).containsExactly("client port",
 				"anonymous put 200");
@@ -105,6 +111,7 @@ class WithAndWithoutStarterTests {
 	/** The second pattern leaves Spring gRPC, as the starter for gRPC clients does. */
 	@ParameterizedTest
 	@ValueSource(strings = { GRPC_STARTER, "spring-boot-.*grpc-server.*" })
+	@Tag("more-integration")
 	void extensionsWorkWithoutTheGrpcStarter(String excluded) throws Exception {
 		assertThat(facts(excluded, sources(ObservedApplication.OwnServer.class, ObservedApplication.Extensions.class),
 				"--" + Applications.EXPOSE, "--kv.server.auth.enabled=false", "--kv.server.interceptors.audit=true",

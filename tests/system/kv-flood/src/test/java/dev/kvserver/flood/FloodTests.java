@@ -76,7 +76,7 @@ class FloodTests {
 
 	/** The store would end with its process, so its client is the one that restarts. */
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void inMemory() throws Exception {
 		String address = this.network + "1:23790";
 		start("server", 1, "--kv.server.listen.addresses=" + address);

@@ -37,7 +37,7 @@ class LogCrashTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void powerLossDuringEveryCallLosesNothingAcknowledgedInFull() {
 		powerLossDuringEveryCallLosesNothingAcknowledged(Share.FULL);
 	}
@@ -66,7 +66,7 @@ class LogCrashTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void powerLossDuringRecoveryLosesNothingAcknowledgedInFull() {
 		powerLossDuringRecoveryLosesNothingAcknowledged(Share.FULL);
 	}
@@ -95,7 +95,7 @@ class LogCrashTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void recoveredEntriesSurviveALaterPowerLossInFull() {
 		recoveredEntriesSurviveALaterPowerLoss(Share.FULL);
 	}
@@ -127,7 +127,7 @@ class LogCrashTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void failureOfAnyCallIsFinalAndLosesNothingAcknowledgedInFull() {
 		failureOfAnyCallIsFinalAndLosesNothingAcknowledged(Share.FULL);
 	}

@@ -99,7 +99,7 @@ class LogDamageTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void byteChangedAnywhereIsRefusedOrLosesNothingInFull() {
 		byteChangedAnywhereIsRefusedOrLosesNothing(Share.FULL);
 	}
@@ -166,7 +166,7 @@ class LogDamageTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void lastSegmentTruncatedAfterItsHeaderIsRepairedInFull() {
 		lastSegmentTruncatedAfterItsHeaderIsRepaired(Share.FULL);
 	}
@@ -246,7 +246,7 @@ class LogDamageTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void lastFrameTornAtAnyByteIsRemovedInFull() {
 		lastFrameTornAtAnyByteIsRemoved(Share.FULL);
 	}
@@ -307,7 +307,7 @@ class LogDamageTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void byteChangedInALastFrameFullOfZerosIsRefusedInFull() {
 		byteChangedInALastFrameFullOfZerosIsRefused(Share.FULL);
 	}

@@ -53,7 +53,7 @@ class IntervalTreeTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 3, 4, 5, 6, 7, 8 })
-	@Tag("integration")
+	@Tag("more-integration")
 	void randomRangesAreFoundAsInAListWithMoreSeeds(long seed) {
 		randomRangesAreFoundAsInAList(seed);
 	}

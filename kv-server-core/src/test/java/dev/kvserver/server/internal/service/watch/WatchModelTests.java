@@ -40,7 +40,7 @@ class WatchModelTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void watchersReceiveTheExpectedEventsInFull() {
 		watchersReceiveTheExpectedEvents(Share.FULL);
 	}

@@ -34,7 +34,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * while there is work.
  */
 @Timeout(300)
-@Tag("integration")
+@Tag("more-integration")
 class WatchThreadsTests {
 
 	private static final int WRITES = 20_000;

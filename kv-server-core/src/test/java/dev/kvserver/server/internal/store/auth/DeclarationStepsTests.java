@@ -43,7 +43,7 @@ class DeclarationStepsTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void noUserEverHasARightThatNeitherDeclarationGivesInFull() {
 		noUserEverHasARightThatNeitherDeclarationGives(Share.FULL);
 	}

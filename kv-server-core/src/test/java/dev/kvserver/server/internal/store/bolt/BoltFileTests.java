@@ -153,7 +153,7 @@ class BoltFileTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void changedBytesAreRejectedOrReadAsOtherContentInFull() throws IOException {
 		changedBytesAreRejectedOrReadAsOtherContent(Share.FULL);
 	}

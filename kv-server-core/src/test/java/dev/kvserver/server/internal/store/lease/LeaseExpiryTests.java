@@ -259,7 +259,7 @@ class LeaseExpiryTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void hundredThousandLeasesThatExpireTogetherAreRevokedInFullBatches() {
 		int leases = 100_000;
 		for (int id = 1; id <= leases; id += 1000) {
@@ -280,7 +280,7 @@ class LeaseExpiryTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void renewedLeasesStayWhenThousandsOfOthersExpire() {
 		this.harness.grant(1, 40_001, 60);
 		this.harness.turn();

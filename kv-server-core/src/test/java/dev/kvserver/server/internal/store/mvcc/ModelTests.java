@@ -44,7 +44,7 @@ class ModelTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void agreesWithTheReferenceInFull() {
 		agreesWithTheReference(Share.FULL);
 	}

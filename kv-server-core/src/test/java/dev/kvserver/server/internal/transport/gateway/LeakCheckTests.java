@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  * The check that ends the tests of the port must be able to fail. Each case has a JVM of
  * its own, since the servers of other tests can leave the heap between two dumps.
  */
-@Tag("integration")
+@Tag("more-integration")
 class LeakCheckTests {
 
 	@Test

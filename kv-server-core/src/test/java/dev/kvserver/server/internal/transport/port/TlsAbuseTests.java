@@ -27,7 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Malicious clients of a port with TLS.
  */
-@Tag("integration")
+@Tag("more-integration")
 @ExtendWith(PortLeakCheck.class)
 class TlsAbuseTests {
 

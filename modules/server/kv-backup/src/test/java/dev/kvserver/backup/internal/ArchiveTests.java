@@ -201,7 +201,7 @@ class ArchiveTests extends BackupFixture {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void randomFailuresUnderLoadLoseNothingAndRaiseNoFalseAlarm() {
 		this.options = this.options.toBuilder()
 			.snapshotInterval(Duration.ofMillis(100))

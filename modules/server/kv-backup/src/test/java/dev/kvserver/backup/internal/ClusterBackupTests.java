@@ -44,7 +44,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /** Three members with the autopilot. */
-@Tag("integration")
 class ClusterBackupTests extends BackupFixture {
 
 	/** Each member has its own connection to the location. */
@@ -79,6 +78,7 @@ class ClusterBackupTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void underLoadAndKillsOfTheLeaderEveryRevisionEqualsTheModel() {
 		long seed = Long.getLong("kv.seed", System.nanoTime());
 		SplittableRandom random = new SplittableRandom(seed);
@@ -122,6 +122,7 @@ class ClusterBackupTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void newLeaderArchivesWhatWasCompactedBeforeTheFailover() {
 		startMembers(0, 1, 2);
 		int leader = awaitLeader();
@@ -143,6 +144,7 @@ class ClusterBackupTests extends BackupFixture {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
+	@Tag("more-integration")
 	void membersThatAllStopUnderLoadArchiveEachAcknowledgedWrite(boolean autopilot) {
 		this.autopilot = autopilot;
 		startWithRareRounds();
@@ -167,6 +169,7 @@ class ClusterBackupTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void membersThatStopInTurnArchiveTheirWritesEvenIfAnOlderManifestArrivesLast() {
 		int leader = startWithRareRounds();
 		KvServer first = member((leader + 1) % 3);
@@ -190,6 +193,7 @@ class ClusterBackupTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void aMemberThatCannotArchiveItsWritesWhenItStopsLogsAnError() {
 		int follower = (startWithRareRounds() + 1) % 3;
 		long revision = put(member(follower), "a", "1");
@@ -198,6 +202,7 @@ class ClusterBackupTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void aMemberThatStopsBehindTheBackupLogsNoError() {
 		int leader = startWithRareRounds();
 		KvServer behind = member((leader + 1) % 3);
@@ -225,6 +230,7 @@ class ClusterBackupTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("integration")
 	void threeErasedMembersReturnWhenAllAreThereAndTheLocationResponds() throws IOException {
 		KvServer leader = startWithKey();
 		grant(leader, 7);
@@ -250,6 +256,7 @@ class ClusterBackupTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void stateExistingReplacesALostVolumeAndIsRemovedForAnAutomaticRestore() {
 		startWithKey();
 		this.existing = true;
@@ -270,6 +277,7 @@ class ClusterBackupTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void aMemberWithDataAlwaysWins() throws IOException {
 		startWithKey();
 		kill(2);
@@ -282,6 +290,7 @@ class ClusterBackupTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void aMemberThatIsBehindTheBackupIsOnlyForcedWhenTheLossIsAccepted() throws IOException {
 		startWithKey();
 		get(member(0), "a");
@@ -299,6 +308,7 @@ class ClusterBackupTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void oldCopiesOfAllVolumesDoNotServe() throws IOException {
 		startWithKey();
 		kill(0, 1, 2);
@@ -320,6 +330,7 @@ class ClusterBackupTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void forgottenFileIsNotServedWhileTheLocationIsAway() throws IOException {
 		KvServer leader = startWithKey();
 		Path snapshot = newFile();
@@ -341,6 +352,7 @@ class ClusterBackupTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void aWaitingMemberReportsAProblemUntilItHasEnded() {
 		this.options = this.options.toBuilder().restore(BackupOptions.Restore.IF_EMPTY).build();
 		this.reachable = false;
@@ -358,6 +370,7 @@ class ClusterBackupTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void anAutomaticRestoreNeedsTheAutopilot() {
 		this.options = this.options.toBuilder().restore(BackupOptions.Restore.IF_EMPTY).build();
 		this.autopilot = false;

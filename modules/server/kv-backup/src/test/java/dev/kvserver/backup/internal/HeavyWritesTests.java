@@ -20,7 +20,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Backlogs that are so large that they are uploaded before a round is due. */
-@Tag("integration")
+@Tag("more-integration")
 class HeavyWritesTests extends BackupFixture {
 
 	private static final String LARGE = "x".repeat(1 << 20);

@@ -25,7 +25,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The heap that backups need does not depend on the number of their objects. */
-@Tag("integration")
+@Tag("more-integration")
 class LongRetentionTests {
 
 	@Test

@@ -37,7 +37,7 @@ class VerificationTests extends BackupFixture {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "none", KEY_A })
-	@Tag("integration")
+	@Tag("more-integration")
 	void everyCutDroppedChangedAndExchangedObjectIsNoticed(String key) throws IOException {
 		this.options = this.options.toBuilder().keys(BackupKeys.of(List.of(key))).build();
 		fill().close();

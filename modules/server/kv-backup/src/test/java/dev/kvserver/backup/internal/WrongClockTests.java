@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** The clock of a server jumps, while that of the restore is right. */
-@Tag("integration")
+@Tag("more-integration")
 class WrongClockTests extends BackupFixture {
 
 	private final Instant start = Instant.now();

@@ -78,7 +78,7 @@ class InspectModelTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3 })
-	@Tag("integration")
+	@Tag("more-integration")
 	void responsesAreThoseOfTheModelInFull(long seed) {
 		changeAndCompare(seed, Share.FULL);
 	}

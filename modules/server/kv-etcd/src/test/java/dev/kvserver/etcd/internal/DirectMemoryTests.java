@@ -42,7 +42,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Boot's buildpacks has.
  */
 @Timeout(value = 180, threadMode = ThreadMode.SEPARATE_THREAD)
-@Tag("integration")
+@Tag("more-integration")
 class DirectMemoryTests {
 
 	private static final Duration TIMEOUT = Duration.ofMinutes(1);

@@ -38,7 +38,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Members with the host names of Docker Compose, in a JVM that resolves them with a file.
  */
-@Tag("integration")
+@Tag("more-integration")
 class UnderscoreHostsTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(60);

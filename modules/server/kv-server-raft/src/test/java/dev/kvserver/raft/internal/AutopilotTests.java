@@ -39,7 +39,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Replicas that lose their data, change in number, and lose their majority. */
 @Timeout(600)
-@Tag("integration")
 class AutopilotTests {
 
 	private final ReplicaTemplate template = new ReplicaTemplate();
@@ -48,6 +47,7 @@ class AutopilotTests {
 	Path directory;
 
 	@Test
+	@Tag("more-integration")
 	void aReplicaBeyondTheSizeIsAClientWithoutData() throws IOException {
 		try (ServerCluster cluster = new ServerCluster(this.directory, 4).customize(this.template.voters(3))) {
 			cluster.startAll();
@@ -88,6 +88,7 @@ class AutopilotTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void membersWithLostAndDamagedDataAreReplaced() throws IOException {
 		try (ServerCluster cluster = new ServerCluster(this.directory, 3).customize(this.template.voters(3))) {
 			cluster.startAll();
@@ -110,6 +111,7 @@ class AutopilotTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void aDeadMemberThatKeepsAnotherOneFromJoiningIsNamed() {
 		try (ServerCluster cluster = new ServerCluster(this.directory, 4).customize(this.template.voters(3))) {
 			cluster.startAll();
@@ -138,6 +140,7 @@ class AutopilotTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void theOptionThatForcesAClusterWithoutAutopilotIsIgnored() {
 		try (ServerCluster cluster = new ServerCluster(this.directory, 2).customize(this.template.voters(2))) {
 			cluster.startAll();
@@ -159,6 +162,7 @@ class AutopilotTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void theSizeChangesWhenTheLastReplicaIsUpdated() {
 		try (ServerCluster cluster = new ServerCluster(this.directory, 3).customize(this.template.voters(1))) {
 			cluster.start(2, 1, 0);
@@ -180,6 +184,7 @@ class AutopilotTests {
 
 	@Test
 	@SuppressWarnings("try") // the connection is only held
+	@Tag("more-integration")
 	void aNewReplicaStartsAlthoughItsFirstPollHasMissedTheCluster() throws IOException {
 		try (ServerCluster cluster = new ServerCluster(this.directory, 4).customize(this.template.voters(2))) {
 			cluster.start(3, 2, 1, 0);
@@ -202,6 +207,7 @@ class AutopilotTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void aLostMajorityIsOnlyRecoveredOnANamedMemberWithData() {
 		try (ServerCluster cluster = new ServerCluster(this.directory, 3).customize(this.template.voters(3))) {
 			cluster.startAll();
@@ -231,6 +237,7 @@ class AutopilotTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void stateExistingFormsNoEmptyClusterButRestoresASnapshot() throws IOException {
 		try (ServerCluster cluster = new ServerCluster(this.directory, 3).customize(this.template.voters(3))) {
 			cluster.startAll();
@@ -249,6 +256,7 @@ class AutopilotTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void aSnapshotIsOnlyRestoredWhileNoReplicaHasData() throws IOException {
 		try (ServerCluster cluster = new ServerCluster(this.directory, 3).customize(this.template.voters(3))) {
 			cluster.startAll();

@@ -23,7 +23,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Members that keep their data, and get other peer URLs. */
 @Timeout(300)
-@Tag("integration")
 class ChangedAddressesTests {
 
 	private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -31,6 +30,7 @@ class ChangedAddressesTests {
 	private final ReplicaTemplate template = new ReplicaTemplate();
 
 	@Test
+	@Tag("integration")
 	void theAutopilotFollowsTheConfiguration(@TempDir Path directory) {
 		try (ServerCluster cluster = new ServerCluster(directory, 3).customize(this.template.voters(3));
 				LogMessages log = new LogMessages("dev.kvserver")) {
@@ -67,6 +67,7 @@ class ChangedAddressesTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void aLostMachineIsReplacedAtAnotherAddressWhileTheOthersRun(@TempDir Path directory) {
 		try (ServerCluster cluster = new ServerCluster(directory, 3).customize(this.template.voters(3))) {
 			cluster.startAll();
@@ -91,6 +92,7 @@ class ChangedAddressesTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void withoutTheAutopilotTheLogHasTheCommand(@TempDir Path directory) {
 		try (ServerCluster cluster = new ServerCluster(directory, 3).startAll();
 				LogMessages log = new LogMessages("dev.kvserver")) {
@@ -111,6 +113,7 @@ class ChangedAddressesTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void aSingleServerThatCanGrowReportsItsMove(@TempDir Path directory) {
 		try (ServerCluster cluster = new ServerCluster(directory, 0);
 				LogMessages log = new LogMessages("dev.kvserver")) {

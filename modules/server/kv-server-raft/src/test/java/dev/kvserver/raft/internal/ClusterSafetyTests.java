@@ -65,7 +65,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Mistakes in operation that could lose data or split a cluster. */
-@Tag("integration")
+@Tag("more-integration")
 class ClusterSafetyTests {
 
 	private static final ByteString KEY = ByteString.copyFromUtf8("key");

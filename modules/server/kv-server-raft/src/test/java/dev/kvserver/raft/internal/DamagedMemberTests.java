@@ -34,7 +34,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** The files of the leader are damaged while another member is behind. */
-@Tag("integration")
+@Tag("more-integration")
 class DamagedMemberTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(60);

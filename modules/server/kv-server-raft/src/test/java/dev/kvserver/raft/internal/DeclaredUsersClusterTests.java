@@ -42,7 +42,6 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Users that the members of a cluster declare. */
-@Tag("integration")
 class DeclaredUsersClusterTests {
 
 	private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
@@ -69,6 +68,7 @@ class DeclaredUsersClusterTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void passwordFollowsTheMajorityThroughAnUpdateAndARollback() {
 		ALL.forEach((member) -> start(member, root("old")));
 		assertThat(ALL).noneMatch(this::isOpen);
@@ -91,6 +91,7 @@ class DeclaredUsersClusterTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void membersThatStartAtOnceWaitForTheirChange() {
 		ALL.forEach((member) -> start(member, root("old")));
 		assertThat(ALL).noneMatch(this::isOpen);
@@ -114,6 +115,7 @@ class DeclaredUsersClusterTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void oneMemberEnablesAuthAndOnlyAllDisableIt() {
 		ALL.forEach((member) -> start(member, AuthDeclaration.DISABLED));
 		assertThat(ALL).allMatch(this::isOpen);
@@ -126,6 +128,7 @@ class DeclaredUsersClusterTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void membersThatDisagreeFromTheStartRequireAuth() {
 		ALL.forEach((member) -> start(member, root((member == 0) ? "old" : "other" + member)));
 		assertThat(ALL).noneMatch(this::isOpen);

@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * majority.
  */
 @Timeout(300)
-@Tag("integration")
+@Tag("more-integration")
 class ForwardingFailoverTests {
 
 	private static final int FORWARDER = 3;

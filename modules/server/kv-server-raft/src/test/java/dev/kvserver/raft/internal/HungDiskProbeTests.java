@@ -30,7 +30,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The probes of a server whose disk hangs. */
-@Tag("integration")
+@Tag("more-integration")
 class HungDiskProbeTests {
 
 	@ParameterizedTest

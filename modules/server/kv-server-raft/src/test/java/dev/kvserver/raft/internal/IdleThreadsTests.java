@@ -19,7 +19,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The threads that the members of an idle cluster keep. */
-@Tag("integration")
+@Tag("more-integration")
 class IdleThreadsTests {
 
 	private static final int MEMBERS = 3;

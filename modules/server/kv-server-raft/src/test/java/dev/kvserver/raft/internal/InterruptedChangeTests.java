@@ -28,7 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * A member dies during a change of the members. The build runs a few cases, and
  * {@code -Dkv.interruptions=N} runs N more, of about 900, in a random order.
  */
-@Tag("integration")
+@Tag("more-integration")
 class InterruptedChangeTests {
 
 	/** No change has more entries. As a step, it means after the response. */

@@ -44,7 +44,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Something other than a correct member sends proposals and calls to the leader. */
-@Tag("integration")
+@Tag("more-integration")
 class InvalidProposalTests {
 
 	private static final byte ERROR = 1;

@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * A few large entries fill the log's files long before their number causes a snapshot.
  */
-@Tag("integration")
+@Tag("more-integration")
 class LogSizeTests {
 
 	private static final Duration TIMEOUT = Duration.ofMinutes(1);

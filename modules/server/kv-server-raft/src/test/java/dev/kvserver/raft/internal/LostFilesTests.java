@@ -45,7 +45,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  * this member and on one that is down, so this one must not elect the third.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("integration")
+@Tag("more-integration")
 class LostFilesTests {
 
 	private static final int DAMAGED = 0;

@@ -22,7 +22,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A new cluster of three, of which two members are started first. */
-@Tag("integration")
+@Tag("more-integration")
 class MajorityStartTests {
 
 	private static final ByteString VALUE = ByteString.copyFromUtf8("value");

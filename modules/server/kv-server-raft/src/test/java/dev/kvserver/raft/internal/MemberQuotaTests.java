@@ -23,7 +23,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-@Tag("integration")
+@Tag("more-integration")
 class MemberQuotaTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -46,7 +46,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * The store is full and the limits are reached together, in a {@link HeavyApplication}
  * with a heap of 128 MB. Its JVM exits if the heap is full.
  */
-@Tag("integration")
+@Tag("more-integration")
 @Timeout(300)
 class MemoryPressureTests {
 

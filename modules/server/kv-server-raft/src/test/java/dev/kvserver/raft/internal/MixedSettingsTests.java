@@ -26,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The states of a cluster while settings are changed for one member after the other. */
-@Tag("integration")
+@Tag("more-integration")
 class MixedSettingsTests {
 
 	private static final ByteString KEY = ByteString.copyFromUtf8("key");

@@ -30,7 +30,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** The calls of an application while the majority is lost, and after it has returned. */
-@Tag("integration")
 @Timeout(300)
 class NoMajorityTests {
 
@@ -43,6 +42,7 @@ class NoMajorityTests {
 		.build();
 
 	@Test
+	@Tag("integration")
 	void oneOfTwoMembersFailsCallsUntilTheOtherReturns(@TempDir Path directory) {
 		try (ServerCluster cluster = new ServerCluster(directory, 2).startAll();
 				KvClient client = KvClient.builder(cluster.get(0).store()).build();
@@ -73,6 +73,7 @@ class NoMajorityTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void leaderAndFollowersNoticeASilentPartition(@TempDir Path directory) throws IOException {
 		try (ServerCluster cluster = new ServerCluster(directory, 3);
 				LogMessages log = new LogMessages("dev.kvserver.raft.internal.server.NoLeaderWarning")) {
@@ -91,6 +92,7 @@ class NoMajorityTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void voterForwardingReplicaAndExternalClientReportTheLoss(@TempDir Path directory) {
 		try (ServerCluster cluster = new ServerCluster(directory, 4).customize(new ReplicaTemplate().voters(3))) {
 			cluster.startAll();

@@ -19,7 +19,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Members of which only one can connect to the other. */
-@Tag("integration")
+@Tag("more-integration")
 class OneDirectionTests {
 
 	private final ServerCluster cluster;

@@ -28,7 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Members of a cluster with autopilot are short of space. */
-@Tag("integration")
+@Tag("more-integration")
 class PilotedSpaceTests {
 
 	private static final Duration TIMEOUT = Duration.ofMinutes(1);

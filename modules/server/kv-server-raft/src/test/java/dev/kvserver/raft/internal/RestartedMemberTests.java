@@ -46,7 +46,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** A member that was killed starts with a store that lacks its last writes. */
-@Tag("integration")
+@Tag("more-integration")
 class RestartedMemberTests {
 
 	private static final ByteString KEY = ByteString.copyFromUtf8("key");

@@ -20,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** A request of an operator that does nothing is reported once, with the reason. */
 @Timeout(300)
-@Tag("integration")
+@Tag("more-integration")
 class SettingsWithoutEffectTests {
 
 	private static final String BRANCH = "5f3a9c01d2e4b687-29";

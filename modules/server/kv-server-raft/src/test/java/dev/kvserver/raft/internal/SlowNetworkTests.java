@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static dev.kvserver.testing.Waiting.await;
 
 /** Members that are far from each other. */
-@Tag("integration")
+@Tag("more-integration")
 class SlowNetworkTests {
 
 	/** A round trip takes more than half an election timeout. */

@@ -31,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 /** A member returns that needs the whole state, but has no space for it. */
-@Tag("integration")
+@Tag("more-integration")
 class SmallDiskTests {
 
 	private static final int LEADER = 0;

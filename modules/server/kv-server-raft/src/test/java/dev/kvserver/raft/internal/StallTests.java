@@ -16,7 +16,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Members that cannot do their work. */
-@Tag("integration")
+@Tag("more-integration")
 class StallTests {
 
 	@TempDir

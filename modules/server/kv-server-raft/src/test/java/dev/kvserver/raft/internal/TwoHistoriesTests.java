@@ -27,7 +27,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Replicas whose data has parted, or seems to be alone. */
-@Tag("integration")
+@Tag("more-integration")
 @Timeout(600)
 class TwoHistoriesTests {
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static dev.kvserver.testing.Waiting.await;
 
 /** What the log says about a member that is down. */
-@Tag("integration")
+@Tag("more-integration")
 class UnreachableMemberTests {
 
 	@Test

@@ -27,7 +27,6 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Changes of the voting members. */
-@Tag("integration")
 class VotersTests {
 
 	@TempDir
@@ -63,6 +62,7 @@ class VotersTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void addedMemberDoesNotCountForTheMajorityBeforeItStarts() {
 		this.cluster.proposeAll(this.cluster.leader(), 100);
 		ToyMember added = this.cluster.add();
@@ -78,6 +78,7 @@ class VotersTests {
 
 	/** The other one dies before it confirms that it does not vote any more. */
 	@Test
+	@Tag("more-integration")
 	void memberContinuesAloneAfterAnIncompleteRemoval() {
 		ToyMember removed = this.cluster.follower();
 		this.cluster.agree(without(removed));
@@ -96,6 +97,7 @@ class VotersTests {
 
 	/** The second one lacks the entry that adds it, so only the first one can lead. */
 	@Test
+	@Tag("more-integration")
 	void singleMemberLeadsAgainAfterItHasLostAJoiningOne() {
 		try (ToyCluster small = new ToyCluster(this.directory.resolve("small"), 1)) {
 			ToyMember first = small.leader();
@@ -118,6 +120,7 @@ class VotersTests {
 
 	/** The other one may already lead alone, and have further writes. */
 	@Test
+	@Tag("more-integration")
 	void leaderDoesNotConfirmReadsWhileItRemovesItself() {
 		try (ToyCluster two = new ToyCluster(this.directory.resolve("two"), 2)) {
 			ToyMember leader = two.leader();
@@ -155,6 +158,7 @@ class VotersTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void learnerReceivesTheLogAndVotesAfterItsPromotion() {
 		ToyMember added = this.cluster.add();
 		this.cluster.agree(with(added.member(true)));
@@ -170,6 +174,7 @@ class VotersTests {
 
 	/** Its state was not flushed, as after a kill. */
 	@Test
+	@Tag("more-integration")
 	void learnerOfASingleVoterAppliesItsLogAfterARestartWithoutAWrite() {
 		try (ToyCluster small = new ToyCluster(this.directory.resolve("small"), 1)) {
 			ToyMember voter = small.leader();
@@ -192,6 +197,7 @@ class VotersTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void promotedLearnersElectALeader() {
 		try (ToyCluster small = new ToyCluster(this.directory.resolve("small"), 1)) {
 			ToyMember first = small.leader();
@@ -215,6 +221,7 @@ class VotersTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void othersContinueWithoutARemovedLeader() {
 		ToyMember leader = this.cluster.leader();
 		this.cluster.proposeAll(leader, 10);
@@ -230,6 +237,7 @@ class VotersTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
+	@Tag("more-integration")
 	void oneOfTwoContinuesWithoutTheOtherOneThatStopsAtOnce(boolean leaderStops) {
 		// The removed member only has one election timeout to learn of its removal.
 		try (ToyCluster two = new ToyCluster(this.directory.resolve("two"), 2,
@@ -251,6 +259,7 @@ class VotersTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void leadershipIsTransferredToTheTarget() {
 		ToyMember leader = this.cluster.leader();
 		ToyMember next = this.cluster.follower();

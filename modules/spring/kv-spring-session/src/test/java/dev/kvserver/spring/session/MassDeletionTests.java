@@ -33,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  * One revision deletes more sessions than fit into the heap of an application with Spring
  * Security. Its server has a data directory, or is at the address in {@code kv.endpoint}.
  */
-@Tag("integration")
+@Tag("more-integration")
 class MassDeletionTests {
 
 	@Test

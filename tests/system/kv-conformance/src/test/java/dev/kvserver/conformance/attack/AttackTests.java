@@ -35,7 +35,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(180)
-@Tag("integration")
+@Tag("more-integration")
 class AttackTests {
 
 	/** A key with a large value. */

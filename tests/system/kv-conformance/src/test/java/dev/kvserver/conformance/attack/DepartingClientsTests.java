@@ -61,7 +61,7 @@ class DepartingClientsTests {
 	private static final Duration MAX_ROUND = Duration.ofSeconds(3);
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void inAFewRounds() throws IOException {
 		long first = Long.getLong("kv.seed", 1);
 		try (AttackedServer server = new AttackedServer(ServerSetup.MEMORY, false)) {
@@ -73,7 +73,7 @@ class DepartingClientsTests {
 
 	/** Random rounds need minutes to find these states. */
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void inStatesThatWereNotCountedOnce() throws IOException {
 		String observe = "{\"name\":\"%s\"}".formatted(HeldConnections.base64(HeldCalls.LOCK)) + " ".repeat(3_000_000);
 		String version = "GET /version HTTP/1.1\r\nHost: x\r\nPadding: " + "x".repeat(50_000) + "\r\n\r\n";

@@ -58,7 +58,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(180)
-@Tag("integration")
+@Tag("more-integration")
 class GatewayMemoryTests {
 
 	private static final int STREAMS = 300;

@@ -40,7 +40,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(180)
-@Tag("integration")
+@Tag("more-integration")
 class ManyStreamsTests {
 
 	private static final int MEGABYTE = 1 << 20;

@@ -65,7 +65,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(300)
-@Tag("integration")
+@Tag("more-integration")
 class ParallelImportTests {
 
 	private static final int CLIENTS = 48;

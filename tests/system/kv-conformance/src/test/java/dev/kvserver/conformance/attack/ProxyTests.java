@@ -52,7 +52,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * must not affect the calls and streams of the others. {@code -Dkv.candidate=etcd} shows
  * that it does not with etcd.
  */
-@Tag("real-etcd")
+@Tag("more-clients")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(300)
 class ProxyTests {

@@ -70,7 +70,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  * seed.
  */
 @Timeout(180)
-@Tag("integration")
+@Tag("more-integration")
 class ReplayedRequestsTests {
 
 	private static final int REQUESTS = 1_000;

@@ -58,7 +58,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(180)
-@Tag("integration")
+@Tag("more-integration")
 class SmallHeapTests {
 
 	private static final String NO_SPACE = "etcdserver: mvcc: database space exceeded";

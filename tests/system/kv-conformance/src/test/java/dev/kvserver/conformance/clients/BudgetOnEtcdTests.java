@@ -34,7 +34,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** etcd does not tell the size of a range, and frees nothing before a compaction. */
-@Tag("real-etcd")
+@Tag("more-clients")
 class BudgetOnEtcdTests {
 
 	private static final int QUOTA_BYTES = 16 << 20;

@@ -25,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * jetcd pings idle connections by default. etcd rejects the fourth ping. This takes 40
  * seconds, since grpc-java pings every 10 seconds at most.
  */
-@Tag("real-etcd")
+@Tag("more-clients")
 class JetcdIdleTests {
 
 	@Test

@@ -40,7 +40,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * jetcd and etcd's Go client watch a key that does not change, while another key does.
  * After an hour, the server is restarted, and both clients resume their watchers.
  */
-@Tag("real-etcd")
+@Tag("more-clients")
 @ExtendWith(OutputCaptureExtension.class)
 class QuietWatcherTests {
 

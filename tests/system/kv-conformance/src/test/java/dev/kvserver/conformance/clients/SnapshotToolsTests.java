@@ -45,7 +45,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
  * Moves snapshots between this server and a real etcd with etcd's tools. Set {@code
  * -Dkv.seed} to repeat a run.
  */
-@Tag("real-etcd")
 class SnapshotToolsTests {
 
 	private static final Logger LOGGER = LoggerFactory.getLogger(SnapshotToolsTests.class);
@@ -64,6 +63,7 @@ class SnapshotToolsTests {
 
 	@ParameterizedTest
 	@MethodSource("tools")
+	@Tag("real-etcd")
 	void etcdServesWhatOurSnapshotHolds(SnapshotTools tools) {
 		Path file = this.directory.resolve("ours.db");
 		try (KvServer ours = ours("ours", null); EtcdProcess etcd = new EtcdProcess(EtcdBinary.reference())) {
@@ -94,6 +94,7 @@ class SnapshotToolsTests {
 	/** A restore ignores the other members, but has to parse them. */
 	@ParameterizedTest
 	@MethodSource("tools")
+	@Tag("more-clients")
 	void otherAndRemovedMembersAreUnderstood(SnapshotTools tools) {
 		Path file = this.directory.resolve("ours.db");
 		try (KvServer ours = ours("ours", null); EtcdProcess etcd = new EtcdProcess(EtcdBinary.reference())) {
@@ -120,6 +121,7 @@ class SnapshotToolsTests {
 
 	@ParameterizedTest
 	@MethodSource("tools")
+	@Tag("more-clients")
 	void shippedToolsRestoreOurSnapshot(SnapshotTools tools) {
 		Path file = this.directory.resolve("ours.db");
 		try (KvServer ours = ours("ours", null)) {
@@ -134,6 +136,7 @@ class SnapshotToolsTests {
 
 	@ParameterizedTest
 	@MethodSource("tools")
+	@Tag("real-etcd")
 	void ourServerServesWhatAnEtcdSnapshotHolds(SnapshotTools tools) {
 		Path file = this.directory.resolve("etcd.db");
 		try (EtcdProcess etcd = EtcdProcess.startFast(EtcdBinary.reference())) {
@@ -154,6 +157,7 @@ class SnapshotToolsTests {
 
 	/** etcd updates its database periodically, so the last writes are only in its log. */
 	@Test
+	@Tag("more-clients")
 	void whatAKilledEtcdHadAcknowledgedIsTakenOver() {
 		try (EtcdProcess etcd = new EtcdProcess(EtcdBinary.reference())) {
 			etcd.start();
@@ -174,6 +178,7 @@ class SnapshotToolsTests {
 
 	/** From etcd to this server and back. */
 	@Test
+	@Tag("more-clients")
 	void usersRolesAndAlarmsAreTakenOver() {
 		SnapshotTools tools = SnapshotTools.newest();
 		Path file = this.directory.resolve("etcd.db");
@@ -199,6 +204,7 @@ class SnapshotToolsTests {
 	}
 
 	@Test
+	@Tag("more-clients")
 	void usersMadeHereLogInToEtcd() {
 		SnapshotTools tools = SnapshotTools.newest();
 		Path file = this.directory.resolve("ours.db");
@@ -217,6 +223,7 @@ class SnapshotToolsTests {
 
 	/** Only users that are known as declared ones are deleted with their declaration. */
 	@Test
+	@Tag("more-clients")
 	void declaredUsersStayDeclaredOnTheirWayThroughEtcd() {
 		SnapshotTools tools = SnapshotTools.newest();
 		Path file = this.directory.resolve("ours.db");
@@ -285,6 +292,7 @@ class SnapshotToolsTests {
 	 * also reads a database for which etcd's tool has done it.
 	 */
 	@Test
+	@Tag("more-clients")
 	void raisedRevisionIsThatOfEtcd() {
 		SnapshotTools tools = SnapshotTools.newest();
 		assumeTrue(tools.restoring().isAtLeast(3, 6));

@@ -53,7 +53,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * end. The servers are a member, a forwarding replica and Spring's gRPC server, each with
  * a heap of 256 MB.
  */
-@Tag("real-etcd")
+@Tag("more-clients")
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class WatchGapTests {

@@ -40,7 +40,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Watchers get the deletion of 20 MB with its previous values from a member and from a
  * forwarding replica. Each has a heap of 256 MB.
  */
-@Tag("real-etcd")
+@Tag("more-clients")
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class WholeRevisionTests {

@@ -31,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * responses together exceed the member's heap, and its JVM exits if that is full.
  */
 @Timeout(600)
-@Tag("integration")
+@Tag("more-integration")
 class LargeLeaderTests {
 
 	private static final int CALLS = 300;

@@ -89,7 +89,7 @@ class RateLimitTests {
 	}
 
 	@Test
-	@Tag("real-etcd")
+	@Tag("more-clients")
 	void contentionRejectsNobodyWhileTokensRemain() {
 		try (EtcdProcess etcd = EtcdProcess.startFast(EtcdBinary.reference())) {
 			List<String> endpoints = List.of("127.0.0.1:" + etcd.port());
@@ -103,7 +103,7 @@ class RateLimitTests {
 	}
 
 	@Test
-	@Tag("real-etcd")
+	@Tag("more-clients")
 	void bucketsLeaveTheEndOfTheQuotaUntilACompaction() {
 		try (EtcdProcess etcd = EtcdProcess.startFast(EtcdBinary.reference(), "--quota-backend-bytes=" + QUOTA_BYTES,
 				"--backend-batch-limit=1")) {

@@ -35,7 +35,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 /**
  * What {@code kv-client} does with calls that a member refuses without executing them.
  */
-@Tag("real-etcd")
+@Tag("more-clients")
 class RefusedCallsTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);

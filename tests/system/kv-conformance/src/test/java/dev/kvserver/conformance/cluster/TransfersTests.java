@@ -37,7 +37,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
  * same keys. Each transfer also counts itself, which shows one that is lost or applied
  * twice. {@code -Dkv.transfers.kills} sets the number of leaders that are killed.
  */
-@Tag("real-etcd")
+@Tag("more-clients")
 @Timeout(1800)
 class TransfersTests {
 

@@ -21,7 +21,6 @@ import static org.assertj.core.api.Assertions.assertThat;
  * candidate. Set {@code -Dkv.seed} to repeat a run, and {@code -Dkv.acts} for longer
  * ones.
  */
-@Tag("real-etcd")
 class CoordinationDifferentialTests {
 
 	private static final Logger LOGGER = LoggerFactory.getLogger(CoordinationDifferentialTests.class);
@@ -32,11 +31,13 @@ class CoordinationDifferentialTests {
 
 	@ParameterizedTest(name = "durable: {0}")
 	@ValueSource(booleans = { true, false })
+	@Tag("real-etcd")
 	void manyClientsAreAnsweredAsByEtcd(boolean durable) {
 		compareWith(() -> Candidates.start(durable), ACTS);
 	}
 
 	@Test
+	@Tag("more-clients")
 	void springsServerAnswersAsEtcdDoes() {
 		compareWith(() -> Candidates.startOnSpringsServer(false), ACTS / 3);
 	}

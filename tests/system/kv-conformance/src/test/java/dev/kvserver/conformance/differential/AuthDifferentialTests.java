@@ -41,7 +41,6 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Random calls of random users on a real etcd and on the candidate, while auth is enabled
  * and disabled.
  */
-@Tag("real-etcd")
 class AuthDifferentialTests {
 
 	private static final int STEPS = Integer.getInteger("kv.auth.steps", 2_500);
@@ -70,6 +69,7 @@ class AuthDifferentialTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3 })
+	@Tag("real-etcd")
 	void simpleTokens(long seed) {
 		bothServersAnswerTheSame(seed, "simple");
 	}
@@ -77,6 +77,7 @@ class AuthDifferentialTests {
 	/** These tokens are invalid after each change of users. */
 	@ParameterizedTest
 	@ValueSource(longs = { 11, 12 })
+	@Tag("real-etcd")
 	void jsonWebTokens(long seed) throws IOException {
 		this.signed = true;
 		Path secret = Files.writeString(this.directory.resolve("secret"), "a secret of both servers");
@@ -84,6 +85,7 @@ class AuthDifferentialTests {
 	}
 
 	@Test
+	@Tag("more-clients")
 	void simpleTokensOnSpringsServer() {
 		bothServersAnswerTheSame(1, "simple", () -> Candidates.startOnSpringsServer(false));
 	}

@@ -63,13 +63,13 @@ class DifferentialTests {
 		compareWith(() -> Candidates.start(durable), STEPS);
 	}
 
-	@Tag("real-etcd")
+	@Tag("more-clients")
 	@Test
 	void springsServerAnswersAsEtcdDoes() {
 		compareWith(() -> Candidates.startOnSpringsServer(false), STEPS / 3);
 	}
 
-	@Tag("real-etcd")
+	@Tag("more-clients")
 	@Test
 	void restartedApplicationAnswersAsEtcdDoes(@TempDir Path directory) {
 		compare((run) -> {

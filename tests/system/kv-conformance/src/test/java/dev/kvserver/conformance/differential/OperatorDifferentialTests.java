@@ -26,7 +26,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
  * are added, changed and removed, the health is read, and both servers are killed and
  * restarted.
  */
-@Tag("real-etcd")
+@Tag("more-clients")
 class OperatorDifferentialTests {
 
 	private static final int STEPS = Integer.getInteger("kv.operator.steps", 3_000);

@@ -34,7 +34,7 @@ class KillTests {
 
 	/** Checks that a real etcd passes this test. */
 	@Test
-	@Tag("real-etcd")
+	@Tag("more-clients")
 	void etcdKeepsWhatItHasAcknowledged() {
 		try (EtcdProcess etcd = new EtcdProcess(EtcdBinary.reference())) {
 			kill(etcd, 3);

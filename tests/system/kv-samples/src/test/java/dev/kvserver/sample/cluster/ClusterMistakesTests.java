@@ -44,7 +44,7 @@ import static org.assertj.core.api.Assertions.assertThatException;
  * developer finds the reason. The cluster consists of {@code a} and {@code b}.
  */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("integration")
+@Tag("more-integration")
 class ClusterMistakesTests {
 
 	private final String network = Ports.reserveNetwork();

@@ -30,7 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
 /** A single server with a generated secret becomes a cluster of three members. */
-@Tag("integration")
+@Tag("more-integration")
 class GrowthWithASecretTests {
 
 	private static final String STANDALONE = "--kv.server.mode=standalone";

@@ -29,7 +29,6 @@ import static org.assertj.core.api.Assertions.assertThat;
  * before the test's timeout, the log must show that it has not.
  */
 @Timeout(180)
-@Tag("integration")
 @DisabledOnOs(OS.WINDOWS)
 class ShutdownDuringStartTests {
 
@@ -54,6 +53,7 @@ class ShutdownDuringStartTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void waitForTheBackupLocationEnds() throws Exception {
 		terminateAt("waits until its backup location can be read",
 				start("--kv.backup.location=" + this.directory.resolve("backups").toUri()));
@@ -61,6 +61,7 @@ class ShutdownDuringStartTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void waitForTheBackupToRestoreEnds() throws Exception {
 		terminateAt("waits for its backups", start("--kv.backup.restore=read-only",
 				"--kv.backup.location=s3://bucket/kv?region=us-east-1&endpoint=http://127.0.0.1:1"));
@@ -68,17 +69,20 @@ class ShutdownDuringStartTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void waitOfABeanForAMajorityEnds() throws Exception {
 		terminateAt(READING, startMember(1));
 	}
 
 	@Test
+	@Tag("more-integration")
 	void waitOfAnImportForAMajorityEnds() throws Exception {
 		terminateAt("Waiting for the KV cluster to import", startMember(1, "--spring.config.import=kv:"));
 	}
 
 	/** Spring itself ends the start while a response is awaited, but not in a pause. */
 	@Test
+	@Tag("more-integration")
 	void waitToJoinAClusterEnds() throws Exception {
 		ChildProcess process;
 		try (ServerSocket peer = silentServer()) {
@@ -90,6 +94,7 @@ class ShutdownDuringStartTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void waitForTheDatabaseEnds() throws Exception {
 		try (ServerSocket database = silentServer()) {
 			ChildProcess process = start("--kv.server.store.type=jdbc", "--spring.application.name=shop",

@@ -45,7 +45,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  * OutOfMemoryError would end its JVM, but its web server must continue to respond.
  */
 @Timeout(180)
-@Tag("integration")
+@Tag("more-integration")
 class SmallHeapTests {
 
 	private static final Pattern WEB = Pattern.compile("Tomcat started on port (\\d+)");

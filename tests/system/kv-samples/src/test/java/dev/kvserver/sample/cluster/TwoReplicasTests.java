@@ -37,7 +37,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Two replicas follow their warning, and get a third one. */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("integration")
+@Tag("more-integration")
 class TwoReplicasTests {
 
 	private static final String SECRET = "3q2+7wX9kLmN0pQrStUvYzAbCdEfGhIj5lMnOpQ8sTu=";

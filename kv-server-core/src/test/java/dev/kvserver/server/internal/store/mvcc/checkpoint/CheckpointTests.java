@@ -276,7 +276,7 @@ class CheckpointTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void anyDamageIsNoticedInFull() {
 		anyDamageIsNoticed(Share.FULL);
 	}

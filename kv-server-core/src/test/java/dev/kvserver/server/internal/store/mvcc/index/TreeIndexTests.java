@@ -101,7 +101,7 @@ class TreeIndexTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 3, 4, 5, 6, 7, 8 })
-	@Tag("integration")
+	@Tag("more-integration")
 	void agreesWithASortedMapWithMoreSeeds(long seed) {
 		agreesWithASortedMap(seed);
 	}

@@ -42,7 +42,7 @@ class AutopilotSimulationTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void noStepDiscardsWritesAndTheAdviceLeadsToOneClusterInFull() {
 		noStepDiscardsWritesAndTheAdviceLeadsToOneCluster(Share.FULL);
 	}

@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Tag;
 import dev.kvserver.testing.Share;
 
 /** The same simulations with all seeds. */
-@Tag("integration")
+@Tag("more-integration")
 class DatabaseSimulationInFullTests extends DatabaseSimulationTests {
 
 	@Override

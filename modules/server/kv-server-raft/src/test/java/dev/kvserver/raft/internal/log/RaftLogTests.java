@@ -122,7 +122,7 @@ class RaftLogTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void logHasTheEntriesOfJRaftInFull() {
 		logHasTheEntriesOfJRaft(Share.FULL);
 	}

@@ -25,7 +25,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Adds an instance to a single one, which is not restarted. */
-@Tag("integration")
+@Tag("more-integration")
 class GrowingApplicationTests {
 
 	@TempDir

@@ -29,7 +29,7 @@ import static dev.kvserver.testing.Waiting.await;
  * Two instances of an application change from {@code http} to {@code https} and back, one
  * after the other. Each write needs both, and one without TLS has no certificates.
  */
-@Tag("integration")
+@Tag("more-integration")
 class RollingTlsTests {
 
 	@TempDir
