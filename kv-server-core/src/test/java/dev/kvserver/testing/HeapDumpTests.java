@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /** Nothing may hide a class from the {@link LeakCheck}, which names its classes. */
-@Tag("integration")
+@Tag("more-integration")
 class HeapDumpTests {
 
 	@Test

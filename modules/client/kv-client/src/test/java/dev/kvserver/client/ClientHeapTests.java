@@ -29,7 +29,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
  * A client whose heap is smaller than a range. Small values come first, so that the size
  * of the first page misleads.
  */
-@Tag("integration")
+@Tag("more-integration")
 class ClientHeapTests {
 
 	private static final int SMALL = 20;

@@ -18,7 +18,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The log of a cluster that runs from the jar, which replaces SOFAJRaft's loggers. */
-@Tag("integration")
+@Tag("more-integration")
 @ExtendWith(OutputCaptureExtension.class)
 class HealthyClusterTests {
 

@@ -50,7 +50,7 @@ class EventLoopTests {
 	private String url = "";
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void embeddedServerThatIsFloodedAndStops(@TempDir Path data) {
 		try (ConfigurableApplicationContext shop = start(application("kv.server.store.data-dir=" + data,
 				"kv.server.store.quota=4MB", "kv.client.request-timeout=60s", "kv.rate-limit.slots=2"))) {
@@ -90,7 +90,7 @@ class EventLoopTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void distantServerThatFreezes() {
 		try (KvServer server = externalServer()) {
 			try (TcpProxy network = new TcpProxy(server.addresses().get(0).getPort());

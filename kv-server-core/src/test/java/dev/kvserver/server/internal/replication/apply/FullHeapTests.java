@@ -37,7 +37,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Entries with large effects are applied in a JVM in which the state counts as half of
  * the heap. That leaves no room for a copy of it.
  */
-@Tag("integration")
+@Tag("more-integration")
 @Timeout(300)
 class FullHeapTests {
 

@@ -145,7 +145,7 @@ class GatewayTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void largeResponsesAreSentAndTooLargeRequestsRejected() {
 		String value = "YWFh".repeat(400_000);
 		assertThat(this.server.post("/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}").statusCode())

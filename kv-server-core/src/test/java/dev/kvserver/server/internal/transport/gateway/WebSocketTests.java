@@ -149,7 +149,7 @@ class WebSocketTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void anIdleConnectionIsClosed() throws Exception {
 		try (GatewayServer other = new GatewayServer(Duration.ofSeconds(2));
 				Connection connection = connection(other, "/v3/watch")) {

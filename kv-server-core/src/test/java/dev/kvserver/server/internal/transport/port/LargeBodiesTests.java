@@ -47,7 +47,7 @@ class LargeBodiesTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
-	@Tag("integration")
+	@Tag("more-integration")
 	void concurrentBodiesAreNotEvicted(boolean declared) throws Exception {
 		List<CompletableFuture<HttpResponse<String>>> responses = Stream.generate(() -> post("http", declared))
 			.limit(24)
@@ -60,7 +60,7 @@ class LargeBodiesTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
-	@Tag("integration")
+	@Tag("more-integration")
 	void aBodyOverHttp2WaitsForMemory(boolean declared) throws Exception {
 		MemoryAccount other = requireNonNull(
 				this.server.memoryLimiter.newLoop(Runnable::run, () -> true).connect("other", () -> {

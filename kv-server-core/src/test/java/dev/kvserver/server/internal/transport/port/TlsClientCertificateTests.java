@@ -232,7 +232,7 @@ class TlsClientCertificateTests {
 	 */
 	@ParameterizedTest
 	@EnumSource(TlsProvider.class)
-	@Tag("integration")
+	@Tag("more-integration")
 	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no mkfifo")
 	void whileTheListIsReadForOneClientOthersAreServed(TlsProvider provider) throws Exception {
 		Path pipe = this.directory.resolve("pipe");
@@ -270,7 +270,7 @@ class TlsClientCertificateTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no mkfifo")
 	void connectionsAreRefusedIfTheListCannotBeReadInTime() throws Exception {
 		Path pipe = this.directory.resolve("pipe");

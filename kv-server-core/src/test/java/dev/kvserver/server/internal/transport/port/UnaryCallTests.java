@@ -87,7 +87,7 @@ class UnaryCallTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("more-integration")
 	void theContextHasTheDeadlineAndIsCancelledByIt() throws Exception {
 		try (RawHttp2 client = connect()) {
 			client.frames(

@@ -29,13 +29,13 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The metrics of etcd about other members, with the labels of etcd. */
-@Tag("integration")
 class ClusterMetricsTests {
 
 	@TempDir
 	private Path directory;
 
 	@Test
+	@Tag("integration")
 	void messagesFailuresAndSnapshotsAreCounted() {
 		try (ServerCluster cluster = new ServerCluster(this.directory, 3).startAll()) {
 			int leader = cluster.leader();
@@ -77,6 +77,7 @@ class ClusterMetricsTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void callsWithoutAMajorityAreCounted() {
 		AtomicLong ahead = new AtomicLong();
 		try (ServerCluster cluster = new ServerCluster(this.directory, 0)) {
@@ -103,6 +104,7 @@ class ClusterMetricsTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void memberThatWasAwayReceivesOnlyTheEntriesThatItHasMissed() {
 		try (ServerCluster cluster = new ServerCluster(this.directory, 3)) {
 			// A new leader would not know which entries the member has.
@@ -130,6 +132,7 @@ class ClusterMetricsTests {
 
 	/** The first entry of a leader has the voting members, and no request. */
 	@Test
+	@Tag("more-integration")
 	void idleMembersHaveAppliedAllEntriesAfterAChangeOfTheLeader() {
 		try (ServerCluster cluster = new ServerCluster(this.directory, 3).startAll()) {
 			int first = cluster.leader();

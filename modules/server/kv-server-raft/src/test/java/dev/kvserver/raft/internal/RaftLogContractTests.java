@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 
 /** The log of three members. */
-@Tag("integration")
+@Tag("more-integration")
 class RaftLogContractTests extends LogContract {
 
 	/** Keeps the addresses of the members for a restart. */

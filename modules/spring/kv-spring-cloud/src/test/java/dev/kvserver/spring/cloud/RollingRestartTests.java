@@ -26,7 +26,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Three instances that are replaced one after the other while they are called. */
-@Tag("integration")
+@Tag("more-integration")
 class RollingRestartTests {
 
 	private static final Duration CALL_PAUSE = Duration.ofMillis(1);

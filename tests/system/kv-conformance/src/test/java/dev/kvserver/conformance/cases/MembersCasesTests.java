@@ -70,7 +70,6 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 /**
  * The same calls to three members of etcd and to three of this server.
  */
-@Tag("real-etcd")
 class MembersCasesTests {
 
 	private static final long UNKNOWN = 4711;
@@ -94,6 +93,7 @@ class MembersCasesTests {
 	private final List<Answer> answers = new ArrayList<>();
 
 	@Test
+	@Tag("real-etcd")
 	void fourthMemberIsAddedPromotedAndRemoved() {
 		compare((cluster) -> {
 			int leader = cluster.leader();
@@ -190,6 +190,7 @@ class MembersCasesTests {
 	}
 
 	@Test
+	@Tag("more-clients")
 	void leadershipIsMoved() {
 		compare((cluster) -> {
 			int leader = cluster.leader();
@@ -210,6 +211,7 @@ class MembersCasesTests {
 	}
 
 	@Test
+	@Tag("more-clients")
 	void lastMemberRefusesWhatNeedsAMajority() {
 		compare((cluster) -> {
 			int leader = cluster.leader();

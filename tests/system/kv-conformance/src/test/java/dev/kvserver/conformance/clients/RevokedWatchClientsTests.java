@@ -52,7 +52,6 @@ import static org.assertj.core.api.Assertions.assertThat;
  * A user watches {@code a/} and the quiet {@code b/}. The history is compacted, so that
  * the second watcher could not resume, and the user loses the permission for the first.
  */
-@Tag("real-etcd")
 @Timeout(180)
 class RevokedWatchClientsTests {
 
@@ -95,6 +94,7 @@ class RevokedWatchClientsTests {
 	}
 
 	@Test
+	@Tag("real-etcd")
 	void goClientKeepsTheOtherWatcherOfItsStream() throws Exception {
 		enableAuthentication();
 		try (ChildProcess watch = etcdctl("watch", "--interactive")) {
@@ -113,6 +113,7 @@ class RevokedWatchClientsTests {
 	}
 
 	@Test
+	@Tag("more-clients")
 	void goClientClosesTheChannel() throws Exception {
 		enableAuthentication();
 		try (ChildProcess watch = etcdctl("watch", "--prefix", "a/")) {
@@ -123,6 +124,7 @@ class RevokedWatchClientsTests {
 	}
 
 	@Test
+	@Tag("more-clients")
 	void goClientLogsInAndResumesAfterAuthenticationIsEnabled() throws Exception {
 		try (ChildProcess watch = etcdctl("watch", "--prefix", "b/")) {
 			awaitWatchers(1);
@@ -137,6 +139,7 @@ class RevokedWatchClientsTests {
 
 	/** jetcd would repeat a watcher forever that is refused when it is created. */
 	@Test
+	@Tag("real-etcd")
 	void jetcdReportsTheReasonAndGivesUp() throws Exception {
 		enableAuthentication();
 		try (Client client = jetcd(ALICE)) {
@@ -153,6 +156,7 @@ class RevokedWatchClientsTests {
 	}
 
 	@Test
+	@Tag("more-clients")
 	void kvClientTellsListenersAndMirrors() throws Exception {
 		enableAuthentication();
 		try (GrpcKvStore store = GrpcKvStore.builder(List.of(url())).user("alice", "alice").build();
@@ -172,6 +176,7 @@ class RevokedWatchClientsTests {
 	}
 
 	@Test
+	@Tag("more-clients")
 	void gatewayReportsTheReasonAndContinues() throws Exception {
 		enableAuthentication();
 		HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

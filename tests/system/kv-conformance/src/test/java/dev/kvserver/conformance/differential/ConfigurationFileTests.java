@@ -28,7 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * same error, or serve as the same member from the same directory, and log that they do.
  * In the table, a semicolon stands for a line end, and a caret for a tab.
  */
-@Tag("real-etcd")
+@Tag("more-clients")
 class ConfigurationFileTests {
 
 	private static final String READY = "ready to serve client requests";

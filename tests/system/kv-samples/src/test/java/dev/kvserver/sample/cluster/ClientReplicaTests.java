@@ -65,7 +65,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /** Applications without a data directory that use the cluster of the member {@code a}. */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("integration")
 class ClientReplicaTests {
 
 	private static final String KEY = "config/application/greeting";
@@ -86,6 +85,7 @@ class ClientReplicaTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void clientsWaitForALateMemberAndDescribeItsCluster(CapturedOutput output) throws Exception {
 		try (ConfigurableApplicationContext first = startMember()) {
 			first.getBean(KvClient.class).put(KEY, "hello");
@@ -157,6 +157,7 @@ class ClientReplicaTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void forwardedCallsAreMeasured() throws Exception {
 		startMember();
 		ConfigurableApplicationContext client = start("b", "--kv.server.http.metrics-level=extensive");
@@ -177,6 +178,7 @@ class ClientReplicaTests {
 
 	/** The import only knows a single server, since Spring Boot reads that file later. */
 	@Test
+	@Tag("more-integration")
 	void snapshotIsRestoredForTheClusterOfAProfile() throws IOException {
 		Path snapshot = this.directory.resolve("backup.db");
 		try (KvServer lost = KvServer.open(KvServerOptions.builder().build())) {
@@ -200,6 +202,7 @@ class ClientReplicaTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void requestOfABeanFailsAfterTheStartTimeout() {
 		assertThatException()
 			.isThrownBy(
@@ -209,6 +212,7 @@ class ClientReplicaTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void requestsOfARunningApplicationDoNotWait() {
 		KvClient client = start("b", "--kv.client.request-timeout=50ms").getBean(KvClient.class);
 		await().until(client.getAsync(KEY)::isCompletedExceptionally);

@@ -41,7 +41,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
-@Tag("integration")
 class ClusterMemberTests {
 
 	private static final String MEMBERS = "kv.cluster.members=a=http://localhost:1,b=http://localhost:2";
@@ -49,6 +48,7 @@ class ClusterMemberTests {
 	private static final String PORT = "kv.cluster.listen-addresses=localhost:0";
 
 	@Test
+	@Tag("integration")
 	void memberWithoutMajorityIsDown(@TempDir Path directory) {
 		new ApplicationContextRunner().withPropertyValues("kv.server.store.type=auto")
 			.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class,
@@ -68,6 +68,7 @@ class ClusterMemberTests {
 	/** Each replica would generate another one. 'c' is only a client. */
 	@ParameterizedTest
 	@ValueSource(strings = { "a", "c" })
+	@Tag("more-integration")
 	void replicaGeneratesNoSecret(String name, @TempDir Path directory) {
 		new ApplicationContextRunner().withPropertyValues("kv.server.store.type=auto")
 			.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientAutoConfiguration.class))
@@ -79,6 +80,7 @@ class ClusterMemberTests {
 	}
 
 	@Test
+	@Tag("more-integration")
 	void readinessFollowsTheClusterIfConfigured(@TempDir Path directory) {
 		new ApplicationContextRunner().withPropertyValues("kv.server.store.type=auto")
 			.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class,
@@ -99,6 +101,7 @@ class ClusterMemberTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
+	@Tag("more-integration")
 	void requiredConfigurationNeedsAMajority(@TempDir Path directory, CapturedOutput output) {
 		String[] arguments = { "--spring.config.import=kv:", "--kv.client.request-timeout=200ms",
 				"--kv.cluster.start-timeout=200ms", "--kv.server.name=a", "--" + MEMBERS, "--" + PORT,
@@ -111,6 +114,7 @@ class ClusterMemberTests {
 
 	/** The others cannot start before it if a value in the store fails their start. */
 	@Test
+	@Tag("more-integration")
 	void memberStartsWithoutAMajorityIfImportsAreDisabled(@TempDir Path directory) {
 		try (ConfigurableApplicationContext context = SpringApplication.run(ClusterSampleApplication.class,
 				"--spring.config.import=kv:", "--kv.config.enabled=false",

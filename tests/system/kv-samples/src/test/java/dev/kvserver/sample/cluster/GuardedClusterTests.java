@@ -33,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Members whose global interceptor refuses every call. */
 @Timeout(180)
-@Tag("integration")
+@Tag("more-integration")
 class GuardedClusterTests {
 
 	private final String network = Ports.reserveNetwork();
