@@ -12,7 +12,6 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-import dev.kvserver.spring.cache.KvCacheManager;
 import org.junit.jupiter.api.Test;
 import org.reactivestreams.Publisher;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -73,7 +72,7 @@ class CachesControlTests {
 		assertLogsInRepeatedly((name) -> this.service.pageOfUsers(name).getContent().getFirst());
 		assertLogsInRepeatedly((name) -> this.service.usersByRole(name).values().iterator().next()[0]);
 		// Redis cannot serialize an unpaged page.
-		if (caches instanceof KvCacheManager) {
+		if (!isRedis(caches)) {
 			assertLogsInRepeatedly((name) -> this.service.allUsers(name).getContent().getFirst());
 			Page<UserDetails> page = this.service.allUsers(this.id);
 			assertThat(requireNonNull(caches.getCache("users")).get("all " + this.id, Object.class)).isEqualTo(page)
@@ -87,9 +86,14 @@ class CachesControlTests {
 		Collection<UserDetails> view = new HashMap<>(Map.of(this.id, this.service.loadUserByUsername(this.id)))
 			.values();
 		assertThatException().isThrownBy(() -> users.put("view " + this.id, view))
-			.withStackTraceContaining("NotSerializableException");
+			.withStackTraceContaining(isRedis(caches) ? "Cannot serialize" : "NotSerializableException");
 		users.put("view " + this.id, new ArrayList<>(view));
 		repeatUntil((attempt) -> users.get("view " + this.id) != null);
+	}
+
+	/** Each run has the classes of only one product. */
+	private static boolean isRedis(CacheManager caches) {
+		return caches.getClass().getSimpleName().equals("RedisCacheManager");
 	}
 
 	private void assertLogsInRepeatedly(UserDetailsService users) {
