@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.spring.cache.CacheLoads.Load;
@@ -524,19 +525,18 @@ final class CoherentCache implements Cache {
 		TransactionSpan surrounding = surrounding();
 		if ((surrounding != null && surrounding.isRolledBack())
 				|| (this.call != null && this.call.mayBeUncommitted())) {
-			finish(evict(id, waits(), false, report), report);
+			change(() -> evict(id, waits(), false, report), report);
 			return;
 		}
 		hold(id, kept);
 		PutCondition condition = condition(surrounding);
 		if (transaction != null && transaction.isRunning()) {
-			finish(evict(id, waits(), false, report), report);
+			change(() -> evict(id, waits(), false, report), report);
 			transaction.put(key, id, value, kept, requireNonNull(condition));
 			return;
 		}
-		finish(this.parts.writer()
-			.put(key, id, kept, (this.caller == Caller.UNKNOWN) ? earlier : null, condition, author(), waits()),
-				report);
+		CacheMiss miss = (this.caller == Caller.UNKNOWN) ? earlier : null;
+		change(() -> this.parts.writer().put(key, id, kept, miss, condition, author(), waits()).copy(), report);
 	}
 
 	private @Nullable PutCondition condition(@Nullable TransactionSpan surrounding) {
@@ -627,7 +627,7 @@ final class CoherentCache implements Cache {
 		this.parts.counts().removals().increment();
 		// Spring ignores the result for an annotated method.
 		boolean asks = answers && waits() && this.caller == Caller.UNKNOWN;
-		return Boolean.TRUE.equals(finish(evict(id, waits(), asks, report), report));
+		return Boolean.TRUE.equals(change(() -> evict(id, waits(), asks, report), report));
 	}
 
 	/** Sends an eviction, which the caller's transaction repeats when it ends. */
@@ -676,6 +676,12 @@ final class CoherentCache implements Cache {
 	 */
 	private @Nullable FeedPosition readsSince() {
 		return (this.transactions != null) ? this.transactions.readsSince() : null;
+	}
+
+	/** Sends a change and {@linkplain #finish finishes} it, with no thread in between. */
+	private <T extends @Nullable Object> @Nullable Object change(Supplier<CompletableFuture<T>> request,
+			Consumer<RuntimeException> report) {
+		return finish(waits() ? BlockingCall.drive(request) : request.get(), report);
 	}
 
 	/**

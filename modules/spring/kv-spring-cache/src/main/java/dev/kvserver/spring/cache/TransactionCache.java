@@ -1,13 +1,16 @@
 package dev.kvserver.spring.cache;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
+import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Futures;
 import org.jspecify.annotations.Nullable;
 
@@ -230,24 +233,25 @@ final class TransactionCache {
 		Steps steps = new Steps(failures);
 		Consumer<RuntimeException> cleared = this.changes.get(EntryId.ALL);
 		if (cleared != null) {
-			steps.add(evict(EntryId.ALL, waits()), cleared);
-			steps.await();
+			steps.add(() -> evict(EntryId.ALL, waits()), cleared);
+			steps.run();
 		}
 		this.changes.forEach((id, report) -> {
 			Value value = committedValues.get(id);
 			if (value != null && value.put() != null && isUnmodified(value.put().original(), value.kept())) {
-				steps.add(publish(value, value.put().condition()), report);
+				PutCondition condition = value.put().condition();
+				steps.add(() -> publish(value, condition), report);
 			}
 			else if (cleared == null) {
-				steps.add(evict(id, waits()), report);
+				steps.add(() -> evict(id, waits()), report);
 			}
 		});
 		for (Value value : committedValues.values()) {
 			if (isPublishable(value)) {
-				steps.add(this.parts.loads().fill(value.miss(), value.kept(), this.span.start()), failures);
+				steps.add(() -> this.parts.loads().fill(value.miss(), value.kept(), this.span.start()), failures);
 			}
 		}
-		steps.await();
+		steps.run();
 	}
 
 	/**
@@ -284,7 +288,7 @@ final class TransactionCache {
 	/** The requests at the end of the transaction. A failure skips none of them. */
 	private final class Steps {
 
-		private final List<Runnable> running = new ArrayList<>();
+		private final List<Step> waiting = new ArrayList<>();
 
 		private final Consumer<RuntimeException> failures;
 
@@ -292,37 +296,51 @@ final class TransactionCache {
 			this.failures = failures;
 		}
 
-		void add(CompletableFuture<?> request, Consumer<RuntimeException> report) {
+		void add(Supplier<CompletableFuture<?>> request, Consumer<RuntimeException> report) {
 			if (!waits()) {
-				NonBlockingThreads.reportLater(request, report);
+				NonBlockingThreads.reportLater(request.get(), report);
 				return;
 			}
-			this.running.add(() -> {
-				try {
-					Futures.join(request);
-				}
-				catch (RuntimeException ex) {
-					TransactionCache.this.failing = true;
-					report.accept(ex);
-				}
-			});
-			if (this.running.size() == MAX_PARALLEL_STEPS) {
-				await();
+			this.waiting.add(new Step(request, report));
+			if (this.waiting.size() == MAX_PARALLEL_STEPS) {
+				run();
 			}
 		}
 
-		void await() {
-			for (Runnable step : this.running) {
+		/** Sends the waiting requests together, and processes their responses. */
+		void run() {
+			if (this.waiting.isEmpty()) {
+				return;
+			}
+			CompletableFuture<?>[] sent = new CompletableFuture<?>[this.waiting.size()];
+			var unused = BlockingCall.drive(() -> {
+				Arrays.setAll(sent, (i) -> this.waiting.get(i).request().get());
+				return CompletableFuture.allOf(sent);
+			});
+			for (int i = 0; i < sent.length; i++) {
 				try {
-					step.run();
+					await(sent[i], this.waiting.get(i).report());
 				}
 				catch (RuntimeException ex) {
 					this.failures.accept(ex);
 				}
 			}
-			this.running.clear();
+			this.waiting.clear();
 		}
 
+		private void await(CompletableFuture<?> request, Consumer<RuntimeException> report) {
+			try {
+				Futures.join(request);
+			}
+			catch (RuntimeException ex) {
+				TransactionCache.this.failing = true;
+				report.accept(ex);
+			}
+		}
+
+	}
+
+	private record Step(Supplier<CompletableFuture<?>> request, Consumer<RuntimeException> report) {
 	}
 
 	/**
