@@ -207,7 +207,7 @@
 						<!-- Maven itself would publish the POM with the placeholders of these parameters. -->
 						<groupId>org.codehaus.mojo</groupId>
 						<artifactId>flatten-maven-plugin</artifactId>
-						<version>1.10.1</version>
+						<version>1.10.2</version>
 						<executions>
 							<execution>
 								<id>publisher</id>

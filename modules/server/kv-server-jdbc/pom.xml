@@ -84,7 +84,7 @@
 			<!-- The compiler warns if the annotations of PostgreSQL's driver are missing. -->
 			<groupId>org.checkerframework</groupId>
 			<artifactId>checker-qual</artifactId>
-			<version>3.55.1</version>
+			<version>4.5.0</version>
 			<scope>provided</scope>
 		</dependency>
 	</dependencies>
