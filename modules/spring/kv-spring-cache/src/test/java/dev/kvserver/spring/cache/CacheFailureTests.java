@@ -14,14 +14,19 @@ import io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvStore.Watch;
 import dev.kvserver.api.KvStore.WatchListener;
+import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.ForwardingKvStore;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -46,6 +51,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 /** Failures that Spring's interceptor cannot catch, such as those after a commit. */
 class CacheFailureTests {
@@ -151,9 +157,62 @@ class CacheFailureTests {
 		assertThatThrownBy(() -> this.transaction.execute((status) -> "unused")).isInstanceOf(KvException.class);
 	}
 
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	@Timeout(60)
+	void silentStoreFailsAChangeAtItsTimeout(boolean interrupted) {
+		Instance silent = this.instances.start(Instances.SHORT_TIMEOUT);
+		silent.connection().set(State.SILENT);
+		if (interrupted) {
+			Thread.currentThread().interrupt();
+		}
+		Throwable failure = catchThrowable(() -> silent.cache().evict("a"));
+		assertThat(Thread.interrupted()).isEqualTo(interrupted);
+		assertThat(failure).isInstanceOf(KvTimeoutException.class);
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	@Timeout(60)
+	void silentStoreFailsEachRequestOfACommitAtItsTimeout(boolean interrupted) {
+		Instance silent = startWithoutLateResponses();
+		beLenient(silent);
+		this.transaction.executeWithoutResult((status) -> {
+			silent.cache().evict("a");
+			silent.cache().evict("b");
+			silent.cache().put("c", "new");
+			silent.connection().set(State.SILENT);
+			if (interrupted) {
+				Thread.currentThread().interrupt();
+			}
+		});
+		assertThat(Thread.interrupted()).isEqualTo(interrupted);
+		assertThat(this.handled).hasSize(3).hasOnlyElementsOfType(KvTimeoutException.class);
+	}
+
+	/** Its requests are answered before their short timeout begins. */
+	private Instance startWithoutLateResponses() {
+		KvStore store = this.one.client().store();
+		return this.instances.start(new ForwardingKvStore() {
+
+			@Override
+			protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
+					Function<KvStore, CompletableFuture<T>> send) {
+				return completedFuture(Futures.detached(() -> send.apply(store)).join());
+			}
+
+			@Override
+			public Watch watch(WatchCreateRequest request, WatchListener listener) {
+				return store.watch(request, listener);
+			}
+
+		}, Instances.SHORT_TIMEOUT, () -> {
+		});
+	}
+
 	@Test
 	void handlerGetsTheFailuresAfterACommit() {
-		beLenient();
+		beLenient(this.one);
 		this.transaction.executeWithoutResult((status) -> {
 			this.cache.evict("c");
 			this.one.connection().set(State.DOWN);
@@ -163,7 +222,7 @@ class CacheFailureTests {
 
 	@Test
 	void valueThatIsTooLargeIsNoFailureWithAnyHandler() {
-		beLenient();
+		beLenient(this.one);
 		((CoherentCache) this.cache).forInvocation(Caller.PUT, true).put("b", new byte[1_700_000]);
 		assertThat(this.cache.get("b", byte[].class)).hasSize(1_700_000);
 		assertThat(this.handled).isEmpty();
@@ -182,7 +241,7 @@ class CacheFailureTests {
 	void handlerDecidesAboutALoadedValueThatCannotBeStored() {
 		Object value = new Object();
 		assertThatThrownBy(() -> this.cache.get("a", () -> value)).hasStackTraceContaining("Serializable");
-		beLenient();
+		beLenient(this.one);
 		assertThat(this.cache.get("a", () -> value)).isSameAs(value);
 		assertThat(this.cache.retrieve("b", () -> completedFuture(value))).isCompletedWithValue(value);
 		assertThat(this.handled).hasSize(2);
@@ -190,15 +249,15 @@ class CacheFailureTests {
 
 	@Test
 	void handlerGetsTheFailureOfAChangeThatDoesNotBlock() {
-		beLenient();
+		beLenient(this.one);
 		this.one.connection().set(State.DOWN);
 		this.one.nonBlocking().evict("a");
 		await("the handler").until(() -> !this.handled.isEmpty());
 		assertThat(this.handled).singleElement().isInstanceOf(KvException.class);
 	}
 
-	private void beLenient() {
-		this.one.manager().setErrorHandler(() -> new LoggingCacheErrorHandler() {
+	private void beLenient(Instance instance) {
+		instance.manager().setErrorHandler(() -> new LoggingCacheErrorHandler() {
 
 			@Override
 			protected void logCacheError(Supplier<String> message, RuntimeException failure) {
