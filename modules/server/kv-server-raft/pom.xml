@@ -196,6 +196,19 @@
 			</plugin>
 			<plugin>
 				<groupId>org.apache.maven.plugins</groupId>
+				<artifactId>maven-source-plugin</artifactId>
+				<configuration>
+					<!-- This jar also gets the resources, which include the classes of the libraries. -->
+					<excludes>
+						<exclude>com/**</exclude>
+						<exclude>org/**</exclude>
+						<exclude>raft.desc</exclude>
+						<exclude>META-INF/services/com.alipay.sofa.jraft.JRaftServiceFactory</exclude>
+					</excludes>
+				</configuration>
+			</plugin>
+			<plugin>
+				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-shade-plugin</artifactId>
 				<configuration combine.self="override">
 					<dependencyReducedPomLocation>${project.build.directory}/dependency-reduced-pom.xml</dependencyReducedPomLocation>
