@@ -75,6 +75,7 @@
 		<!-- The last available version that is not newer than Spring Boot's gRPC, whose internals it uses. -->
 		<grpc-servlet.version>1.81.0</grpc-servlet.version>
 		<jacoco.version>0.8.16</jacoco.version>
+		<!-- Release 0.8.8 depends on io.vertx:vertx-grpc:4.5.32, which does not resolve. -->
 		<jetcd.version>0.8.7</jetcd.version>
 		<jmh.version>1.37</jmh.version>
 		<jose4j.version>0.9.7</jose4j.version>

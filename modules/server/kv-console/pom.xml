@@ -328,6 +328,15 @@
 	</dependencies>
 
 	<build>
+		<resources>
+			<resource>
+				<directory>src/main/resources</directory>
+			</resource>
+			<resource>
+				<!-- As resources, the libraries return after an IDE has emptied the directory of the classes. -->
+				<directory>${project.build.directory}/libraries</directory>
+			</resource>
+		</resources>
 		<plugins>
 			<plugin>
 				<groupId>org.codehaus.mojo</groupId>
@@ -360,7 +369,7 @@
 						</goals>
 						<configuration>
 							<target>
-								<property name="lib" value="${project.build.outputDirectory}/dev/kvserver/console/web/lib" />
+								<property name="lib" value="${project.build.directory}/libraries/dev/kvserver/console/web/lib" />
 								<macrodef name="library">
 									<attribute name="jar" />
 									<attribute name="name" />
@@ -414,6 +423,15 @@
 						</configuration>
 					</execution>
 				</executions>
+			</plugin>
+			<plugin>
+				<groupId>org.apache.maven.plugins</groupId>
+				<artifactId>maven-source-plugin</artifactId>
+				<configuration>
+					<excludes>
+						<exclude>dev/kvserver/console/web/lib/**</exclude>
+					</excludes>
+				</configuration>
 			</plugin>
 			<plugin>
 				<groupId>org.apache.maven.plugins</groupId>
