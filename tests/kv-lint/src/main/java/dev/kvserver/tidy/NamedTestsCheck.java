@@ -17,6 +17,10 @@ final class NamedTestsCheck {
 
 	private static final Pattern MODULE = Pattern.compile(" @ (.+?)pom\\.xml");
 
+	/** Such a class can have tests from a library, so any method is accepted. */
+	private static final Pattern INHERITS = Pattern
+		.compile("(?m)(^|@Nested[^{]*)(final )?class \\w+\\s+(extends|impl)");
+
 	private final List<Path> sources = new ArrayList<>();
 
 	NamedTestsCheck(List<Path> modules) throws IOException {
@@ -58,25 +62,18 @@ final class NamedTestsCheck {
 		// Neither the package nor a nested class is part of the file's name.
 		String type = parts[0].replaceAll("\\.(java|class)$|\\$.*", "").replaceAll(".*[./]", "");
 		Pattern file = Pattern.compile(regex(type.isEmpty() ? "*" : type) + "\\.java");
-		if (this.sources.stream().noneMatch((source) -> file.matcher(source.getFileName().toString()).matches())) {
-			return false;
-		}
-		for (String method : (parts.length > 1) ? parts[1].split("\\+", -1) : new String[0]) {
-			if (!isDeclared(Pattern.compile("\\s" + regex(method.replaceAll("[\\[(].*", "")) + "\\("))) {
-				return false;
-			}
-		}
-		return true;
-	}
-
-	/** A class can inherit its tests, so the method may be in any file. */
-	private boolean isDeclared(Pattern method) throws IOException {
+		StringBuilder text = new StringBuilder();
 		for (Path source : this.sources) {
-			if (method.matcher(Files.readString(source)).find()) {
-				return true;
+			if (file.matcher(source.getFileName().toString()).matches()) {
+				text.append(Files.readString(source));
 			}
 		}
-		return false;
+		if (parts.length == 1 || INHERITS.matcher(text).find()) {
+			return !text.isEmpty();
+		}
+		return Stream.of(parts[1].split("\\+", -1))
+			.map((method) -> Pattern.compile("(void|boolean|>) " + regex(method.replaceAll("[\\[(].*", "")) + "\\("))
+			.allMatch((method) -> method.matcher(text).find());
 	}
 
 	private static String regex(String glob) {

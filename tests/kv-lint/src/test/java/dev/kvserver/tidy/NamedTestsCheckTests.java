@@ -1,10 +1,12 @@
 package dev.kvserver.tidy;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -27,6 +29,19 @@ class NamedTestsCheckTests {
 	void eachNameMustMatchInAModuleOfTheBuild() throws IOException {
 		assertThat(new NamedTestsCheck(List.of(MODULE)).missing("TidyTest,LinksTests,TidyTests#theBoom*,KvServerTests"))
 			.containsExactly("TidyTest", "TidyTests#theBoom*", "KvServerTests");
+	}
+
+	@Test
+	void aMethodMustBeATestOfTheNamedClass() throws IOException {
+		String[] names = { "LinksTests#theBom*", "NamedTestsCheckTests#assertThat" };
+		assertThat(new NamedTestsCheck(List.of(MODULE)).missing(String.join(",", names))).containsExactly(names);
+	}
+
+	@Test
+	void aClassCanInheritItsTestsFromALibrary(@TempDir Path module) throws IOException {
+		Files.writeString(Files.createDirectories(module.resolve("src/test")).resolve("ProviderTests.java"),
+				"class ProviderTests extends TestsOfALibrary {\n}\n");
+		assertThat(new NamedTestsCheck(List.of(module)).missing("ProviderTests#inherited")).isEmpty();
 	}
 
 	@Test
