@@ -690,7 +690,9 @@
 			<properties>
 				<!-- These checks only ask for another style, or flag what is deliberate here, such as comparing identities. -->
 				<error-prone.off>-Xep:AvoidValueSetter:OFF -Xep:BoxingComparator:OFF -Xep:DistinctVarargsChecker:OFF -Xep:IfChainToSwitch:OFF -Xep:InlineFormatString:OFF -Xep:JUnitMethodInvoked:OFF -Xep:ListRemoveAmbiguous:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:NotJavadoc:OFF -Xep:ReferenceEquality:OFF -Xep:UnnamedVariable:OFF</error-prone.off>
-				<error-prone>-Xplugin:ErrorProne ${error-prone.off} -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.kvserver -XepOpt:NullAway:HandleTestAssertionLibraries=true</error-prone>
+				<!-- A regular expression for further files to leave out. -->
+				<error-prone.excluded>none</error-prone.excluded>
+				<error-prone>-Xplugin:ErrorProne ${error-prone.off} -XepExcludedPaths:.*/target/generated-sources/.*|${error-prone.excluded} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.kvserver -XepOpt:NullAway:HandleTestAssertionLibraries=true</error-prone>
 			</properties>
 			<build>
 				<pluginManagement>
