@@ -153,9 +153,9 @@ class FullHistoryTests {
 				assertThat(server.status().space().size()).isLessThan((long) maxMegabytes << 20);
 				clock.advance(Duration.ofHours(1));
 				settle(server);
-				if (server.status().compactRevision() == server.status().revision()) {
-					await("the removal").until(() -> server.status().space().size() < 1 << 20);
-				}
+				long keptPuts = server.status().revision() - Math.max(0, server.status().compactRevision());
+				long keptBytes = (keptPuts << 20) / PUTS_PER_MEGABYTE;
+				await("the removal").until(() -> server.status().space().size() < keptBytes + (1 << 20));
 			}
 		}
 	}
