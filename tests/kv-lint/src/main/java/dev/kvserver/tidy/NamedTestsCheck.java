@@ -62,14 +62,20 @@ final class NamedTestsCheck {
 		// Neither the package nor a nested class is part of the file's name.
 		String type = parts[0].replaceAll("\\.(java|class)$|\\$.*", "").replaceAll(".*[./]", "");
 		Pattern file = Pattern.compile(regex(type.isEmpty() ? "*" : type) + "\\.java");
-		StringBuilder text = new StringBuilder();
-		for (Path source : this.sources) {
-			if (file.matcher(source.getFileName().toString()).matches()) {
-				text.append(Files.readString(source));
-			}
+		List<Path> named = this.sources.stream()
+			.filter((source) -> file.matcher(source.getFileName().toString()).matches())
+			.toList();
+		if (parts.length == 1 || named.isEmpty()) {
+			return !named.isEmpty();
 		}
-		if (parts.length == 1 || INHERITS.matcher(text).find()) {
-			return !text.isEmpty();
+		// One of many classes always has a supertype, so a pattern searches all files.
+		boolean oneClass = type.matches("\\w+");
+		StringBuilder text = new StringBuilder();
+		for (Path source : oneClass ? named : this.sources) {
+			text.append(Files.readString(source));
+		}
+		if (oneClass && INHERITS.matcher(text).find()) {
+			return true;
 		}
 		return Stream.of(parts[1].split("\\+", -1))
 			.map((method) -> Pattern.compile("(void|boolean|>) " + regex(method.replaceAll("[\\[(].*", "")) + "\\("))

@@ -41,7 +41,8 @@ class NamedTestsCheckTests {
 	void aClassCanInheritItsTestsFromALibrary(@TempDir Path module) throws IOException {
 		Files.writeString(Files.createDirectories(module.resolve("src/test")).resolve("ProviderTests.java"),
 				"class ProviderTests extends TestsOfALibrary {\n}\n");
-		assertThat(new NamedTestsCheck(List.of(module)).missing("ProviderTests#inherited")).isEmpty();
+		assertThat(new NamedTestsCheck(List.of(module)).missing("ProviderTests#inherited,*Tests#typo,#typo"))
+			.containsExactly("*Tests#typo", "#typo");
 	}
 
 	@Test
