@@ -9,7 +9,7 @@
 	</parent>
 	<groupId>dev.kvserver</groupId>
 	<artifactId>kv-parent</artifactId>
-	<version>0.4.0-SNAPSHOT</version>
+	<version>0.5.0-SNAPSHOT</version>
 	<packaging>pom</packaging>
 	<name>KV Server</name>
 	<description>An etcd-compatible key-value server for the JVM, embeddable in Spring Boot applications</description>

@@ -4,7 +4,7 @@
 	<parent>
 		<groupId>dev.kvserver</groupId>
 		<artifactId>kv-parent</artifactId>
-		<version>0.4.0-SNAPSHOT</version>
+		<version>0.5.0-SNAPSHOT</version>
 	</parent>
 	<artifactId>kv-spring-boot-starter</artifactId>
 	<name>KV Server Spring Boot starter</name>

@@ -9,7 +9,7 @@
 	</parent>
 	<groupId>dev.kvserver</groupId>
 	<artifactId>sample-app</artifactId>
-	<version>0.4.0-SNAPSHOT</version>
+	<version>0.5.0-SNAPSHOT</version>
 	<name>KV Server sample</name>
 	<description>Feature flags, a lock and an election, which a web page shares with etcd clients</description>
 
@@ -27,13 +27,13 @@
 		<dependency>
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-spring-boot-starter</artifactId>
-			<version>0.4.0-SNAPSHOT</version>
+			<version>0.5.0-SNAPSHOT</version>
 		</dependency>
 		<!-- RocksDB, for 'kv.server.store.data-dir'. If the data stays in memory, remove it to save 101 MB. -->
 		<dependency>
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-spring-boot-starter-rocksdb</artifactId>
-			<version>0.4.0-SNAPSHOT</version>
+			<version>0.5.0-SNAPSHOT</version>
 		</dependency>
 		<dependency>
 			<groupId>org.springframework.boot</groupId>
@@ -51,7 +51,7 @@
 		<dependency>
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-spring-boot-starter-test</artifactId>
-			<version>0.4.0-SNAPSHOT</version>
+			<version>0.5.0-SNAPSHOT</version>
 			<scope>test</scope>
 		</dependency>
 		<dependency>

@@ -5,7 +5,7 @@
 	<!-- Without a parent, since importing applications would inherit its managed versions. -->
 	<groupId>dev.kvserver</groupId>
 	<artifactId>kv-bom</artifactId>
-	<version>0.4.0-SNAPSHOT</version>
+	<version>0.5.0-SNAPSHOT</version>
 	<packaging>pom</packaging>
 	<name>KV Server BOM</name>
 	<description>Versions of KV Server's modules</description>

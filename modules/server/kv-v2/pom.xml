@@ -4,7 +4,7 @@
 	<parent>
 		<groupId>dev.kvserver</groupId>
 		<artifactId>kv-parent</artifactId>
-		<version>0.4.0-SNAPSHOT</version>
+		<version>0.5.0-SNAPSHOT</version>
 		<relativePath>../../../pom.xml</relativePath>
 	</parent>
 	<artifactId>kv-v2</artifactId>

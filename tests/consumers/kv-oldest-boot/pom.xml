@@ -11,7 +11,7 @@
 	</parent>
 	<groupId>dev.kvserver</groupId>
 	<artifactId>kv-oldest-boot</artifactId>
-	<version>0.4.0-SNAPSHOT</version>
+	<version>0.5.0-SNAPSHOT</version>
 	<name>KV Server on the oldest Spring Boot</name>
 	<description>The tests of the starter with the oldest supported Spring Boot</description>
 

@@ -11,7 +11,7 @@
 	</parent>
 	<groupId>dev.kvserver</groupId>
 	<artifactId>kv-oldest-client</artifactId>
-	<version>0.4.0-SNAPSHOT</version>
+	<version>0.5.0-SNAPSHOT</version>
 	<name>KV Server's client on the oldest Spring Boot</name>
 	<description>The tests of the client starter and of kv-spring-config with the oldest supported Spring Boot</description>
 

@@ -11,7 +11,7 @@
 	</parent>
 	<groupId>dev.kvserver</groupId>
 	<artifactId>kv-oldest-cloud</artifactId>
-	<version>0.4.0-SNAPSHOT</version>
+	<version>0.5.0-SNAPSHOT</version>
 	<name>KV Server on the oldest Spring Cloud</name>
 	<description>The tests of kv-spring-cloud with the oldest supported versions of Spring Cloud and Spring Boot</description>
 

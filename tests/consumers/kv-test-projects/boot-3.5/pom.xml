@@ -20,7 +20,7 @@
 		<dependency>
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-test</artifactId>
-			<version>0.4.0-SNAPSHOT</version>
+			<version>0.5.0-SNAPSHOT</version>
 			<scope>test</scope>
 		</dependency>
 		<dependency>
