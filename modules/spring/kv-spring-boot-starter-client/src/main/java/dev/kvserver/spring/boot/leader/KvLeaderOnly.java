@@ -74,6 +74,17 @@ public @interface KvLeaderOnly {
 	String value() default "";
 
 	/**
+	 * The name under which the store keeps the record of a job, or the position of a
+	 * listener. It replaces the whole default name, so that the bean and the method can
+	 * be renamed freely. To keep what is stored after a renaming, give the former default
+	 * name, such as {@code invoices.send}. The application does not start if two jobs or
+	 * listeners of a role have the same name. Placeholders are resolved.
+	 * @return the name; if it is empty, the names of the bean and the method, joined by a
+	 * dot
+	 */
+	String name() default "";
+
+	/**
 	 * Whether the next leader repeats a scheduled turn that did not finish, because its
 	 * instance died or its leadership ended. The method must cope with work that is
 	 * already partly or completely done. A turn that throws an exception is not repeated.

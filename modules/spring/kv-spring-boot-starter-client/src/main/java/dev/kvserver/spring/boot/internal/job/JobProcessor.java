@@ -67,10 +67,9 @@ public final class JobProcessor extends ScheduledAnnotationBeanPostProcessor {
 				|| beans.getMergedBeanDefinition(beanName).isPrototype()) {
 			return null;
 		}
-		boolean scoped = ScopedProxyUtils.isScopedTarget(beanName);
-		String name = (scoped ? ScopedProxyUtils.getOriginalBeanName(beanName) : beanName) + "." + method.getName();
-		String role = beans.getBean(KvLeaderOnlyBeanPostProcessor.class).role(method);
-		return new JobMethod(name, role, annotation.repeatable(), scoped);
+		KvLeaderOnlyBeanPostProcessor methods = beans.getBean(KvLeaderOnlyBeanPostProcessor.class);
+		return new JobMethod(methods.reserveName(method, beanName), methods.role(method), annotation.repeatable(),
+				ScopedProxyUtils.isScopedTarget(beanName));
 	}
 
 }

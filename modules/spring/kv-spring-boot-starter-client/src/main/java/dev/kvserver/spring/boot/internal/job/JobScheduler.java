@@ -14,13 +14,13 @@ import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.Trigger;
 import org.springframework.scheduling.config.ScheduledTask;
 
-import static java.util.Objects.requireNonNull;
-
 /**
  * Stands between {@code @Scheduled} and the application's scheduler. It learns the
  * schedules of the jobs as Spring has resolved them, and replaces their tasks with
  * {@link JobTask}s. All other tasks pass unchanged.
  */
+@SuppressWarnings("NullAway") // a mocked scheduler returns no futures, which Spring
+								// accepts
 final class JobScheduler implements TaskScheduler {
 
 	/** A task is not recognized by its identity, since an agent may have wrapped it. */
@@ -66,10 +66,10 @@ final class JobScheduler implements TaskScheduler {
 		if (job == null) {
 			return this.scheduler.schedule(task, startTime);
 		}
-		return requireNonNull(job.start(new JobSchedule.Once(startTime), () -> {
+		return job.start(new JobSchedule.Once(startTime), () -> {
 			job.runner().job().announce(startTime, true);
 			job.runner().check();
-		}, (each) -> this.scheduler.schedule(each, startTime)));
+		}, (each) -> this.scheduler.schedule(each, startTime));
 	}
 
 	@Override
@@ -98,16 +98,16 @@ final class JobScheduler implements TaskScheduler {
 		return Duration.between(getClock().instant(), time).truncatedTo(ChronoUnit.MILLIS);
 	}
 
-	private ScheduledFuture<?> every(Runnable task, Duration period, boolean fromEnd, Duration initialDelay,
+	private @Nullable ScheduledFuture<?> every(Runnable task, Duration period, boolean fromEnd, Duration initialDelay,
 			Function<Runnable, @Nullable ScheduledFuture<?>> schedule) {
 		JobTask job = bind(task);
 		if (job == null) {
-			return requireNonNull(schedule.apply(task));
+			return schedule.apply(task);
 		}
 		JobSchedule interval = new JobSchedule.Interval(period, fromEnd, initialDelay,
 				job.clock().instant().truncatedTo(ChronoUnit.MILLIS));
-		return requireNonNull(job.isFrequent(period) ? job.startFrequent(schedule)
-				: job.start(interval, job.runner()::check, schedule));
+		return job.isFrequent(period) ? job.startFrequent(schedule)
+				: job.start(interval, job.runner()::check, schedule);
 	}
 
 	/** Returns the replacement of a task, or {@code null} if it belongs to no job. */

@@ -1,16 +1,20 @@
 package dev.kvserver.spring.boot.internal.leader;
 
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.spring.boot.internal.support.AnnotatedMethods;
 import dev.kvserver.spring.boot.internal.support.MethodAdvisingPostProcessor;
 import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -29,6 +33,9 @@ public final class KvLeaderOnlyBeanPostProcessor extends MethodAdvisingPostProce
 
 	/** The role of each annotated bean method. */
 	private final transient Map<Method, String> roles = new ConcurrentHashMap<>();
+
+	/** The method that has each name of a job or a listener. */
+	private final transient Map<Name, BeanMethod> names = new ConcurrentHashMap<>();
 
 	private transient volatile @Nullable LeadershipLifecycle found;
 
@@ -117,11 +124,52 @@ public final class KvLeaderOnlyBeanPostProcessor extends MethodAdvisingPostProce
 	}
 
 	/**
+	 * Reserves the name under which the store keeps the state of a job or a listener. May
+	 * be called again for the same method of the same bean.
+	 * @param method an annotated method
+	 * @param beanName the name of its bean, which may be the target of a scoped proxy
+	 * @return the declared name, or else the names of the bean and the method
+	 * @throws IllegalStateException if another method of the role has that name
+	 */
+	public String reserveName(Method method, String beanName) {
+		KvLeaderOnly annotation = AnnotatedElementUtils.findMergedAnnotation(method, KvLeaderOnly.class);
+		String declared = (annotation != null) ? resolve(annotation.name()) : "";
+		String bean = ScopedProxyUtils.isScopedTarget(beanName) ? ScopedProxyUtils.getOriginalBeanName(beanName)
+				: beanName;
+		BeanMethod owner = new BeanMethod(bean, method.getName(), List.of(method.getParameterTypes()));
+		// Such a name would share the key of the scoped bean's job.
+		Assert.state(!ScopedProxyUtils.isScopedTarget(declared), () -> "The name " + Text.quote(declared) + " of "
+				+ owner + " must not begin with 'scopedTarget.'. Remove that prefix from @KvLeaderOnly(name)");
+		Name name = new Name(role(method), declared.isEmpty() ? bean + "." + method.getName() : declared);
+		BeanMethod other = this.names.putIfAbsent(name, owner);
+		Assert.state(other == null || other.equals(owner), () -> """
+				The methods %s and %s both have the name %s in the role %s, so they would share their state in the \
+				store. Give each of them a name of its own with @KvLeaderOnly(name = "...")""".formatted(other, owner,
+				Text.quote(name.text()), Text.quote(name.role())));
+		return name.text();
+	}
+
+	/**
 	 * Returns the roles of the annotated methods that were found so far.
 	 * @return the roles, a copy
 	 */
 	Set<String> roles() {
 		return Set.copyOf(this.roles.values());
+	}
+
+	private record Name(String role, String text) {
+	}
+
+	/** Has no class, since a refreshed bean can be of another one. */
+	private record BeanMethod(String bean, String method, List<Class<?>> parameters) {
+
+		@Override
+		public String toString() {
+			return this.parameters.stream()
+				.map(Class::getSimpleName)
+				.collect(Collectors.joining(", ", this.bean + "." + this.method + "(", ")"));
+		}
+
 	}
 
 }

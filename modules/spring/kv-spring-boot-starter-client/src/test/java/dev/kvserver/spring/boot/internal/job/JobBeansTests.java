@@ -1,6 +1,8 @@
 package dev.kvserver.spring.boot.internal.job;
 
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 
@@ -15,6 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.config.Scope;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
@@ -24,6 +29,10 @@ import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.eq;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verify;
 
 /** A job is its bean and its method, whatever Spring makes of the bean. */
 class JobBeansTests extends JobInstances {
@@ -135,6 +144,54 @@ class JobBeansTests extends JobInstances {
 		assertThat(blue.context.getBean(ScheduledTaskHolder.class)).isSameAs(mock);
 	}
 
+	@Test
+	void applicationStartsWithAMockedScheduler() {
+		try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
+			TestPropertyValues.of("kv.server.mode=external", "kv.client.endpoints=" + this.server.endpoint())
+				.applyTo(context);
+			TaskScheduler scheduler = mock();
+			context.register(Application.class, Scheduling.class);
+			context.registerBean(TaskScheduler.class, () -> scheduler);
+			for (Class<?> type : List.of(PlainTask.class, Hourly.class, SampleJobs.Twice.class,
+					SampleJobs.AtStart.class, SampleJobs.Frequent.class)) {
+				context.registerBean(type.getSimpleName(), type, step("blue"));
+			}
+			context.refresh();
+			verify(scheduler).scheduleAtFixedRate(any(), eq(Duration.ofSeconds(20)));
+			assertThat(context.getBean(JobRegistry.class).jobs()).isEmpty();
+		}
+	}
+
+	@Test
+	void renamedJobKeepsItsRecordUnderTheFormerName() {
+		Instance blue = start("blue", Daily.class).awaitLead();
+		blue.awaitRuns("blue");
+		Instance green = start("green", Renamed.class, "former=jobs.run");
+		assertThat(green.jobs().list()).extracting(KvJob::name).containsExactly("jobs.run");
+		blue.context.close();
+		green.awaitLead().awaitRuns("blue");
+		advance("24h", green);
+		green.awaitRuns("blue", "green");
+	}
+
+	@Test
+	void equalNamesInARoleFailTheStart() {
+		assertThatException().isThrownBy(withRenamedJob("former=jobs.run").context::refresh)
+			.withMessageContainingAll("jobs.run() and renamed.send()", "@KvLeaderOnly(name");
+		assertThatException().isThrownBy(withRenamedJob("former=scopedTarget.jobs.run").context::refresh)
+			.withMessageContaining("Remove that prefix");
+		Instance otherRole = withRenamedJob("former=jobs.run", "role=billing");
+		otherRole.context.refresh();
+		assertThat(otherRole.jobs().list()).extracting(KvJob::role).containsExactly("billing", "shop");
+	}
+
+	private Instance withRenamedJob(String... properties) {
+		Instance instance = new Instance("blue", properties);
+		instance.context.registerBean("jobs", Daily.class, step("blue"));
+		instance.context.registerBean("renamed", Renamed.class, step("blue"));
+		return instance;
+	}
+
 	private Instance withOwnProcessor(Class<?> jobs) {
 		Instance instance = new Instance("blue", "scheduling=false");
 		instance.context.registerBean(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME,
@@ -144,6 +201,20 @@ class JobBeansTests extends JobInstances {
 	}
 
 	static class OwnProcessor extends ScheduledAnnotationBeanPostProcessor {
+
+	}
+
+	static class Renamed extends SampleJobs.Jobs {
+
+		Renamed(SampleJobs.Step step) {
+			super(step);
+		}
+
+		@KvLeaderOnly(value = "${role:}", name = "${former}")
+		@Scheduled(fixedRateString = "24h")
+		void send() {
+			this.step.run();
+		}
 
 	}
 
