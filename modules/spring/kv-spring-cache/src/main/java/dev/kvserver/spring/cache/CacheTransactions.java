@@ -1,18 +1,15 @@
 package dev.kvserver.spring.cache;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
+import java.util.function.Function;
 
+import dev.kvserver.spring.boot.internal.support.TransactionManagers;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.beans.factory.BeanFactoryUtils;
-import org.springframework.beans.factory.ListableBeanFactory;
-import org.springframework.transaction.ConfigurableTransactionManager;
-import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionExecution;
@@ -62,27 +59,9 @@ final class CacheTransactions {
 		this.feed = feed;
 	}
 
-	/** Registers with the transaction managers among the beans. */
-	void listenTo(ListableBeanFactory beans) {
-		BeanFactoryUtils.beansOfTypeIncludingAncestors(beans, PlatformTransactionManager.class)
-			.values()
-			.forEach((manager) -> listenTo(manager, new Listener(manager)));
-		BeanFactoryUtils.beansOfTypeIncludingAncestors(beans, ReactiveTransactionManager.class)
-			.values()
-			.forEach((manager) -> {
-				this.hasReactiveManager = true;
-				listenTo(manager, new ReactiveListener());
-			});
-	}
-
-	private static void listenTo(TransactionManager manager, TransactionExecutionListener listener) {
-		if (manager instanceof ConfigurableTransactionManager configurable) {
-			// Other threads may be iterating over the present listeners.
-			Collection<TransactionExecutionListener> listeners = new ArrayList<>(
-					configurable.getTransactionExecutionListeners());
-			listeners.add(listener);
-			configurable.setTransactionExecutionListeners(listeners);
-		}
+	/** Follows the transactions of all present and later managers. */
+	void listenTo(TransactionManagers managers) {
+		managers.listen(new Listeners());
 	}
 
 	/**
@@ -216,11 +195,24 @@ final class CacheTransactions {
 	/**
 	 * A separate class, so that the outer one can be loaded without {@code spring-tx}.
 	 */
+	private final class Listeners implements Function<TransactionManager, @Nullable TransactionExecutionListener> {
+
+		@Override
+		public TransactionExecutionListener apply(TransactionManager manager) {
+			if (manager instanceof ReactiveTransactionManager) {
+				CacheTransactions.this.hasReactiveManager = true;
+				return new ReactiveListener();
+			}
+			return new Listener(manager);
+		}
+
+	}
+
 	private final class Listener implements TransactionExecutionListener {
 
-		private final PlatformTransactionManager manager;
+		private final TransactionManager manager;
 
-		Listener(PlatformTransactionManager manager) {
+		Listener(TransactionManager manager) {
 			this.manager = manager;
 		}
 

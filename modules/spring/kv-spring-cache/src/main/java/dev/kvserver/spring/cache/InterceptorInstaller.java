@@ -4,14 +4,15 @@ import java.util.Collection;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.spring.boot.internal.support.TransactionManagers;
 import dev.kvserver.spring.cache.CoherentCache.Caller;
 
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.BeanFactoryUtils;
-import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
@@ -19,6 +20,7 @@ import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.cache.interceptor.CacheResolver;
 import org.springframework.core.PriorityOrdered;
+import org.springframework.util.ClassUtils;
 
 import static java.util.Objects.requireNonNull;
 
@@ -32,7 +34,11 @@ final class InterceptorInstaller
 		implements BeanPostProcessor, PriorityOrdered, BeanFactoryAware, SmartInitializingSingleton {
 
 	@SuppressWarnings("NullAway.Init") // set by Spring
-	private ListableBeanFactory beans;
+	private ConfigurableListableBeanFactory beans;
+
+	private final @Nullable TransactionManagers transactionManagers = ClassUtils
+		.isPresent("org.springframework.transaction.TransactionExecutionListener", getClass().getClassLoader())
+				? new TransactionManagers() : null;
 
 	/**
 	 * Used instead of an injected parameter. To resolve a parameter, Spring would create
@@ -40,7 +46,7 @@ final class InterceptorInstaller
 	 */
 	@Override
 	public void setBeanFactory(BeanFactory beans) {
-		this.beans = (ListableBeanFactory) beans;
+		this.beans = (ConfigurableListableBeanFactory) beans;
 	}
 
 	/**
@@ -54,8 +60,21 @@ final class InterceptorInstaller
 
 	@Override
 	public Object postProcessBeforeInitialization(Object bean, String name) {
+		observeTransactionManager(bean);
 		return (bean.getClass() == CacheInterceptor.class)
 				? new CoherentInterceptor((CacheInterceptor) bean, this.beans) : bean;
+	}
+
+	@Override
+	public Object postProcessAfterInitialization(Object bean, String name) {
+		observeTransactionManager(bean);
+		return bean;
+	}
+
+	private void observeTransactionManager(Object bean) {
+		if (this.transactionManagers != null) {
+			this.transactionManagers.observe(bean);
+		}
 	}
 
 	@Override
@@ -68,8 +87,9 @@ final class InterceptorInstaller
 		}
 		for (KvCacheManager manager : managers) {
 			CacheTransactions transactions = manager.transactions();
-			if (transactions != null) {
-				transactions.listenTo(this.beans);
+			if (transactions != null && this.transactionManagers != null) {
+				this.transactionManagers.observeSingletons(this.beans);
+				transactions.listenTo(this.transactionManagers);
 			}
 		}
 	}

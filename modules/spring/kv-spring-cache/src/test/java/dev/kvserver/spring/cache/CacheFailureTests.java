@@ -2,7 +2,6 @@ package dev.kvserver.spring.cache;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
@@ -32,10 +31,10 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.spring.boot.internal.support.TransactionManagers;
 import dev.kvserver.spring.cache.CoherentCache.Caller;
 import dev.kvserver.spring.cache.FaultyConnection.State;
 import dev.kvserver.spring.cache.Instances.Instance;
-import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.LoggingCacheErrorHandler;
 import org.springframework.transaction.TransactionDefinition;
@@ -152,7 +151,8 @@ class CacheFailureTests {
 			this.cache.evict("a");
 			this.one.connection().set(State.DOWN);
 		};
-		StaticListableBeanFactory beans = new StaticListableBeanFactory(Map.of("database", this.database));
+		TransactionManagers beans = new TransactionManagers();
+		beans.observe(this.database);
 		requireNonNull(this.one.manager().transactions()).listenTo(beans);
 		assertThatThrownBy(() -> this.transaction.execute((status) -> "unused")).isInstanceOf(KvException.class);
 	}

@@ -15,13 +15,16 @@ import java.util.stream.Stream;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.spring.boot.internal.settings.Durations;
 import dev.kvserver.spring.boot.internal.support.MethodAdvisingPostProcessor;
+import dev.kvserver.spring.boot.internal.support.TransactionManagers;
 import dev.kvserver.spring.boot.lock.KvLocked;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.KotlinDetector;
@@ -37,7 +40,7 @@ import static java.util.Objects.requireNonNull;
  * Creates proxies for beans with methods that are annotated with {@link KvLocked}, and
  * connects the {@link KvLocks} beans with the transaction managers.
  */
-public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor {
+public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor implements SmartInitializingSingleton {
 
 	private static final long serialVersionUID = 1L;
 
@@ -48,6 +51,9 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 	private final transient LockContext context = new LockContext();
 
 	private final transient Entities entities = new Entities();
+
+	private final transient @Nullable TransactionManagers transactionManagers = LockedCall.TRANSACTIONS
+			? Transactions.managersFor(this.context) : null;
 
 	public KvLockedBeanPostProcessor(ConfigurableListableBeanFactory beans) {
 		// The post-processors of @KvLeaderOnly, @Retryable and @Async run later, so their
@@ -140,10 +146,21 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 		if (bean instanceof KvLocks locks) {
 			new TransactionScope(locks, TransactionScope.MAX_WAIT, this.context).apply();
 		}
-		if (LockedCall.TRANSACTIONS) {
-			Transactions.observe(bean, this.context);
-		}
+		observeTransactionManager(bean);
 		return super.postProcessBeforeInitialization(bean, beanName);
+	}
+
+	private void observeTransactionManager(Object bean) {
+		if (this.transactionManagers != null) {
+			this.transactionManagers.observe(bean);
+		}
+	}
+
+	@Override
+	public void afterSingletonsInstantiated() {
+		if (this.transactionManagers != null) {
+			this.transactionManagers.observeSingletons(this.beans);
+		}
 	}
 
 	/**
@@ -155,6 +172,7 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 	public Object postProcessAfterInitialization(Object bean, String beanName) {
 		// Unlike the method above, this one also sees the products of factory beans.
 		this.entities.observe(bean);
+		observeTransactionManager(bean);
 		Object result = super.postProcessAfterInitialization(bean, beanName);
 		PointcutAdvisor lock = (PointcutAdvisor) requireNonNull(this.advisor);
 		if (result instanceof Advised proxy && proxy.indexOf(lock) == 0 && proxy.getAdvisorCount() > 1) {

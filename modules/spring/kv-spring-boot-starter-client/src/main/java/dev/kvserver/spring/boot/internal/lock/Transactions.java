@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 
 import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.internal.lease.LockEntries;
+import dev.kvserver.spring.boot.internal.support.TransactionManagers;
 import dev.kvserver.spring.boot.lock.KvLockLostException;
 import org.aopalliance.intercept.MethodInvocation;
 import org.apache.commons.logging.Log;
@@ -51,14 +52,12 @@ final class Transactions {
 	private Transactions() {
 	}
 
-	/** Listens to a bean if it is a transaction manager. */
-	static void observe(Object bean, LockContext context) {
-		if (bean instanceof AbstractPlatformTransactionManager manager) {
-			// The application may have set a collection that cannot be changed.
-			List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
-			listeners.add(new Listener(manager, context));
-			manager.setTransactionExecutionListeners(listeners);
-		}
+	/** Returns a finder that ties each manager to the locks of a context. */
+	static TransactionManagers managersFor(LockContext context) {
+		TransactionManagers managers = new TransactionManagers();
+		managers.listen((manager) -> (manager instanceof AbstractPlatformTransactionManager)
+				? new Listener(manager, context) : null);
+		return managers;
 	}
 
 	static boolean isTransactionAdvice(Advisor advisor) {
