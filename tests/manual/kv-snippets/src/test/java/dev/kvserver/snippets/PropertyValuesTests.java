@@ -347,8 +347,8 @@ class PropertyValuesTests {
 			kv.server.store.data-dir: ${NOT_SET:-/var/lib/kv} | it needs the value with its hyphen
 			kv.client.password: ${NOT_SET:-5349} | it needs the value with its hyphen
 			{ kv.client.namespace: "${tenant}/", tenant: "${A:${B:-shop}}" } | Write '${A:${B:shop}}'
-			kv.cache.time-to-live: 600000 | '600000s' (6d22h40m), and most of Spring's properties
-			kv.cluster.heartbeat-interval: 100 | read this number as '100ms'.
+			kv.cache.time-to-live: 600000 | as in '600000s' (6d22h40m) or '600000ms' (10m).
+			kv.cluster.heartbeat-interval: 100 | as in '100s' (1m40s) or '100ms'.
 			kv.server.store.name: 2024.10 | it needs the text '2024.1'
 			kv.client.username: 007 | Put the value of 'kv.client.username' in quotes
 			{ kv.client.namespace: "${tenant}/", tenant: 007 } | Put the value of 'tenant' in quotes

@@ -13,6 +13,8 @@ import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.spring.boot.internal.settings.OptionsMapper;
 import dev.kvserver.spring.boot.internal.settings.PathProperty;
+import dev.kvserver.spring.boot.internal.settings.Setting;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,7 @@ public class AuthProperties {
 	 * bcrypt 'password-hash'. A user who is identified by a certificate needs no
 	 * password. Requires 'kv.server.auth.enabled'.
 	 */
+	@Setting(Treatment.MASKED)
 	private Map<String, User> users = new LinkedHashMap<>();
 
 	/**
@@ -48,6 +51,7 @@ public class AuthProperties {
 	 * comma-separated options, for example
 	 * 'jwt,sign-method=RS256,priv-key=private.pem,ttl=5m' (etcd: --auth-token).
 	 */
+	@Setting(Treatment.ORDINARY)
 	private String token = "simple";
 
 	/**
@@ -162,16 +166,19 @@ public class AuthProperties {
 		/**
 		 * Password, at most 72 bytes.
 		 */
+		@Setting({ Treatment.PASSWORD, Treatment.KEEPS_EMPTY })
 		private @Nullable String password;
 
 		/**
 		 * Bcrypt hash of the password, in place of the password.
 		 */
+		@Setting({ Treatment.SECRET, Treatment.KEEPS_EMPTY })
 		private @Nullable String passwordHash;
 
 		/**
 		 * Names of declared roles, or 'root' for all permissions.
 		 */
+		@Setting(Treatment.ORDINARY)
 		private List<String> roles = new ArrayList<>();
 
 		public @Nullable String getPassword() {
@@ -208,11 +215,13 @@ public class AuthProperties {
 		/**
 		 * Prefixes of the keys that the role can read and watch.
 		 */
+		@Setting(Treatment.KEEPS_EMPTY)
 		private List<String> read = new ArrayList<>();
 
 		/**
 		 * Prefixes of the keys that the role can put and delete.
 		 */
+		@Setting(Treatment.KEEPS_EMPTY)
 		private List<String> write = new ArrayList<>();
 
 		public List<String> getRead() {

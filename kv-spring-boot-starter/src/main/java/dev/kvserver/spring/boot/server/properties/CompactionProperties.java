@@ -4,6 +4,8 @@ import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.internal.settings.Durations;
 import dev.kvserver.spring.boot.internal.settings.OptionsMapper;
+import dev.kvserver.spring.boot.internal.settings.Setting;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
@@ -28,6 +30,7 @@ public class CompactionProperties {
 	 * that size, the last hour is kept, or the last five minutes with
 	 * 'kv.server.store.jdbc.copy-dir'.
 	 */
+	@Setting(Treatment.DEFAULT_UNIT)
 	private @Nullable String retention;
 
 	public CompactionMode getMode() {

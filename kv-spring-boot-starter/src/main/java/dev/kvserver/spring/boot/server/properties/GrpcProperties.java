@@ -9,6 +9,8 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.PortTransport;
 import dev.kvserver.spring.boot.internal.settings.OptionsMapper;
+import dev.kvserver.spring.boot.internal.settings.Setting;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 
 import org.springframework.util.unit.DataSize;
 
@@ -69,6 +71,7 @@ public class GrpcProperties {
 	 * for all. The application's own gRPC server still serves them too, unless it is
 	 * disabled with 'spring.grpc.server.factory.enabled=false'.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private List<String> services = new ArrayList<>();
 
 	public List<String> getServices() {

@@ -9,6 +9,8 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MetricsLevel;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.spring.boot.internal.settings.OptionsMapper;
+import dev.kvserver.spring.boot.internal.settings.Setting;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 
 /**
  * HTTP/1 properties of the embedded server.
@@ -57,12 +59,14 @@ public class HttpProperties {
 	 * default of '*'). Use '*' to allow all origins. Requests from other origins are
 	 * rejected, unless they come from pages that the server itself served.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private List<String> allowedOrigins = new ArrayList<>();
 
 	/**
 	 * Host names that are allowed in the 'Host' header of plaintext HTTP requests (etcd:
 	 * --host-whitelist). Omit the port. Use '*' to allow all hosts.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private List<String> allowedHosts = List.of("*");
 
 	public boolean isEnabled() {

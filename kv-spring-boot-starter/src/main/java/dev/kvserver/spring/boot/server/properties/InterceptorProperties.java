@@ -3,6 +3,8 @@ package dev.kvserver.spring.boot.server.properties;
 import java.util.ArrayList;
 import java.util.List;
 
+import dev.kvserver.spring.boot.internal.settings.Setting;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,11 +19,13 @@ public class InterceptorProperties {
 	 * implement KvServerInterceptor or have the annotation GlobalServerInterceptor apply
 	 * without being listed. All beans run in the order of their Order annotations.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private List<String> include = new ArrayList<>();
 
 	/**
 	 * Names of built-in interceptors and interceptor beans to exclude.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private List<String> exclude = new ArrayList<>();
 
 	/**
@@ -105,6 +109,7 @@ public class InterceptorProperties {
 		 * Denying Range, Put, DeleteRange or LeaseGrant also denies any other request
 		 * that has the same effect, such as a transaction.
 		 */
+		@Setting(Treatment.ORDINARY)
 		private List<String> methods = new ArrayList<>();
 
 		public List<String> getMethods() {

@@ -1,5 +1,7 @@
 package dev.kvserver.spring.boot.server.properties;
 
+import dev.kvserver.spring.boot.internal.settings.Setting;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
@@ -16,23 +18,27 @@ public class JdbcStoreProperties {
 	 * such as H2, the store is kept in memory instead. Defaults to the URL of the
 	 * application's data source.
 	 */
+	@Setting(Treatment.MASKED)
 	private @Nullable String url;
 
 	/**
 	 * Login user of the database. Unless 'kv.server.store.jdbc.url' is set, defaults to
 	 * the current username of the application's data source.
 	 */
+	@Setting(Treatment.EXACT_NAME)
 	private @Nullable String username;
 
 	/**
 	 * Login password of the database. Unless 'kv.server.store.jdbc.url' is set, defaults
 	 * to the current password of the application's data source.
 	 */
+	@Setting(Treatment.PASSWORD)
 	private @Nullable String password;
 
 	/**
 	 * Prefix of the table names, optionally with a schema, as in 'myschema.kv_'.
 	 */
+	@Setting(Treatment.EXACT_NAME)
 	private String tablePrefix = "kv_";
 
 	/**
@@ -56,6 +62,7 @@ public class JdbcStoreProperties {
 	 * can use it at a time. The copy is rebuilt at each startup. Requires
 	 * 'kv-spring-boot-starter-rocksdb'.
 	 */
+	@Setting(Treatment.NAMES_DATA)
 	private @Nullable String copyDir;
 
 	/**

@@ -5,6 +5,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
+import dev.kvserver.spring.boot.internal.settings.Setting;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +17,7 @@ import org.springframework.boot.convert.DurationUnit;
  * Configuration properties for the embedded server's backups.
  */
 @ConfigurationProperties("kv.backup")
+@Setting({ Treatment.NEEDED_FOR_IMPORT, Treatment.DEPLOYMENT_ONLY })
 public class KvBackupProperties implements KvPropertyGroup {
 
 	/**
@@ -23,6 +26,7 @@ public class KvBackupProperties implements KvPropertyGroup {
 	 * and 'region'. A directory needs the dependency kv-backup, and S3 needs
 	 * kv-backup-s3. No backups are made by default.
 	 */
+	@Setting(Treatment.NAMES_DATA)
 	private @Nullable String location;
 
 	/**
@@ -47,6 +51,7 @@ public class KvBackupProperties implements KvPropertyGroup {
 	 * verified backup is always kept.
 	 */
 	@DurationUnit(ChronoUnit.DAYS)
+	@Setting(Treatment.DEFAULT_UNIT)
 	private Duration retention = Duration.ofDays(7);
 
 	/**
@@ -54,6 +59,7 @@ public class KvBackupProperties implements KvPropertyGroup {
 	 * encryption, and all keys are used for decryption. The entry 'none' stands for
 	 * unencrypted backups. By default, backups are not encrypted.
 	 */
+	@Setting(Treatment.SECRET)
 	private List<String> encryptionKeys = new ArrayList<>();
 
 	/**
@@ -151,11 +157,13 @@ public class KvBackupProperties implements KvPropertyGroup {
 		 * Access key for a location in S3. By default, the AWS SDK finds the credentials,
 		 * for example the pod's credentials.
 		 */
+		@Setting(Treatment.SECRET)
 		private @Nullable String accessKey;
 
 		/**
 		 * Secret key that belongs to the access key.
 		 */
+		@Setting(Treatment.SECRET)
 		private @Nullable String secretKey;
 
 		public @Nullable String getAccessKey() {

@@ -8,6 +8,8 @@ import java.util.Map;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.spring.boot.internal.settings.OptionsMapper;
+import dev.kvserver.spring.boot.internal.settings.Setting;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,7 @@ import org.springframework.util.StringUtils;
  * corresponding etcd flags.
  */
 @ConfigurationProperties("kv.cluster")
+@Setting({ Treatment.NEEDED_FOR_IMPORT, Treatment.DEPLOYMENT_ONLY })
 public class KvClusterProperties implements KvPropertyGroup {
 
 	/**
@@ -29,6 +32,7 @@ public class KvClusterProperties implements KvPropertyGroup {
 	 * more than one member requires the dependency 'kv-server-raft' and a data directory.
 	 * When empty, the server is not part of a cluster.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private List<String> members = new ArrayList<>();
 
 	/**
@@ -37,12 +41,14 @@ public class KvClusterProperties implements KvPropertyGroup {
 	 * '_etcd-server._tcp' are looked up. This member recognizes its own record by the
 	 * host and port in 'kv.cluster.peer-urls'.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private @Nullable String discoverySrv;
 
 	/**
 	 * Suffix for the SRV service name that is looked up in 'kv.cluster.discovery-srv'
 	 * (etcd: --discovery-srv-name). The suffix follows 'etcd-server-'.
 	 */
+	@Setting(Treatment.NAMES_DATA)
 	private @Nullable String discoverySrvName;
 
 	/**
@@ -56,6 +62,7 @@ public class KvClusterProperties implements KvPropertyGroup {
 	 * also disables the default. Pods outside the StatefulSet, such as a Deployment's
 	 * pods, become clients of the cluster.
 	 */
+	@Setting(Treatment.KEEPS_EMPTY)
 	private @Nullable String service;
 
 	/**
@@ -127,6 +134,7 @@ public class KvClusterProperties implements KvPropertyGroup {
 	 * effect only once, and has no effect on an empty data directory. Remove this
 	 * property when the cluster works again.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private @Nullable String forceNewCluster;
 
 	/**
@@ -135,6 +143,7 @@ public class KvClusterProperties implements KvPropertyGroup {
 	 * that it was first started with, unless they were the default. Not used when
 	 * 'kv.cluster.members' is set.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private List<String> peerUrls = List.of("http://localhost:2380");
 
 	/**
@@ -144,6 +153,7 @@ public class KvClusterProperties implements KvPropertyGroup {
 	 * this property also allows you to add members to a single server that has a data
 	 * directory. That server becomes a cluster member as soon as an added member starts.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private List<String> listenAddresses = new ArrayList<>();
 
 	/**
@@ -152,6 +162,7 @@ public class KvClusterProperties implements KvPropertyGroup {
 	 * certificate files, even if their URLs start with http. Cannot be combined with
 	 * 'kv.cluster.tls'.
 	 */
+	@Setting({ Treatment.SECRET, Treatment.ENCRYPTION, Treatment.VERBATIM })
 	private @Nullable String secret;
 
 	/**
@@ -159,6 +170,7 @@ public class KvClusterProperties implements KvPropertyGroup {
 	 * previous secret are still accepted. Remove this property when all members have the
 	 * new secret.
 	 */
+	@Setting({ Treatment.SECRET, Treatment.ENCRYPTION, Treatment.VERBATIM })
 	private @Nullable String previousSecret;
 
 	/**

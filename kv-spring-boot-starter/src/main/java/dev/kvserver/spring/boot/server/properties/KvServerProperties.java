@@ -6,6 +6,8 @@ import dev.kvserver.server.options.FailurePolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.spring.boot.internal.settings.OptionsMapper;
+import dev.kvserver.spring.boot.internal.settings.Setting;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
 
@@ -29,12 +31,14 @@ public class KvServerProperties implements KvPropertyGroup {
 	 * a pod and the store is in a database. Otherwise, defaults to
 	 * 'spring.application.name', or 'default' if that is not set.
 	 */
+	@Setting({ Treatment.NAMES_DATA, Treatment.NEEDED_FOR_IMPORT_IN_CLUSTER, Treatment.DEPLOYMENT_ONLY })
 	private @Nullable String name;
 
 	/**
 	 * Version of etcd to report to clients, as major.minor.patch. Some clients enable
 	 * features depending on it.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private String version = "3.7.0";
 
 	/**
@@ -77,12 +81,14 @@ public class KvServerProperties implements KvPropertyGroup {
 	private final HttpProperties http = new HttpProperties();
 
 	@NestedConfigurationProperty
+	@Setting(Treatment.NEEDED_FOR_IMPORT_IN_CLUSTER)
 	private final TlsProperties tls = new TlsProperties();
 
 	@NestedConfigurationProperty
 	private final AuthProperties auth = new AuthProperties();
 
 	@NestedConfigurationProperty
+	@Setting(Treatment.NEEDED_FOR_IMPORT)
 	private final StoreProperties store = new StoreProperties();
 
 	private final Snapshot snapshot = new Snapshot();
@@ -272,6 +278,7 @@ public class KvServerProperties implements KvPropertyGroup {
 		/**
 		 * Name for 'InProcessChannelBuilder.forName'. Must be unique in the JVM.
 		 */
+		@Setting(Treatment.ORDINARY)
 		private String name = "kv";
 
 		public boolean isEnabled() {

@@ -8,6 +8,8 @@ import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.spring.boot.internal.settings.OptionsMapper;
+import dev.kvserver.spring.boot.internal.settings.Setting;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,7 @@ public class ListenProperties {
 	 * TLS for an address. With port 0, a free port is used and published as
 	 * 'local.kv.server.port'.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private List<String> addresses = List.of("localhost:2379");
 
 	/**
@@ -37,18 +40,21 @@ public class ListenProperties {
 	 * URLs are derived from the listen addresses. If 'kv.cluster.service' is set, the
 	 * derived URLs contain the pod's name.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private List<String> advertise = new ArrayList<>();
 
 	/**
 	 * Additional addresses that serve HTTP only (etcd: --listen-client-http-urls). When
 	 * set, 'kv.server.listen.addresses' serve gRPC only.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private List<String> httpAddresses = new ArrayList<>();
 
 	/**
 	 * Additional addresses that serve metrics and health only (etcd:
 	 * --listen-metrics-urls).
 	 */
+	@Setting(Treatment.ORDINARY)
 	private List<String> metricsAddresses = new ArrayList<>();
 
 	/**

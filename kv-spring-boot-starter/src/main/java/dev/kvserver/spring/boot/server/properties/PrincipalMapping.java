@@ -1,5 +1,7 @@
 package dev.kvserver.spring.boot.server.properties;
 
+import dev.kvserver.spring.boot.internal.settings.Setting;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,16 +13,19 @@ public class PrincipalMapping {
 	/**
 	 * Name of the principal. Set either this or the authority.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private @Nullable String name;
 
 	/**
 	 * Authority that the principal has, such as 'ROLE_ADMIN' or 'SCOPE_kv'.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private @Nullable String authority;
 
 	/**
 	 * User of the server whose roles apply.
 	 */
+	@Setting(Treatment.EXACT_NAME)
 	private @Nullable String user;
 
 	public @Nullable String getName() {

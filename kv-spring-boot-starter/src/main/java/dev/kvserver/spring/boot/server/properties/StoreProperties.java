@@ -11,6 +11,8 @@ import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.options.SyncPolicy;
 import dev.kvserver.spring.boot.internal.settings.OptionsMapper;
 import dev.kvserver.spring.boot.internal.settings.PathProperty;
+import dev.kvserver.spring.boot.internal.settings.Setting;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
@@ -41,6 +43,7 @@ public class StoreProperties {
 	 * with another name are rejected. Defaults to 'spring.application.name' for a store
 	 * in a database, and to 'etcd-cluster' otherwise.
 	 */
+	@Setting(Treatment.KEY_PREFIX)
 	private @Nullable String name;
 
 	/**
@@ -49,6 +52,7 @@ public class StoreProperties {
 	 * directory in /var/lib/kv if a volume is mounted there. An empty value rules out
 	 * that default. A directory requires 'kv-spring-boot-starter-rocksdb'.
 	 */
+	@Setting({ Treatment.NAMES_DATA, Treatment.VERBATIM, Treatment.KEEPS_EMPTY })
 	private @Nullable String dataDir;
 
 	/** Whether the data directory was set to an empty value. */
@@ -58,6 +62,7 @@ public class StoreProperties {
 	 * Directory of the write-ahead log (etcd: --wal-dir). Defaults to a directory inside
 	 * the data directory.
 	 */
+	@Setting({ Treatment.NAMES_DATA, Treatment.VERBATIM })
 	private @Nullable String walDir;
 
 	/**
@@ -65,6 +70,7 @@ public class StoreProperties {
 	 * be empty. For a store in a database, the file is imported if the tables are empty.
 	 * Remove this property after the first start.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private @Nullable String restoreFrom;
 
 	/**
@@ -87,6 +93,7 @@ public class StoreProperties {
 	 * have diverged. Take the values from the log message that reports the conflict. Each
 	 * value only applies to the conflict for which it was logged.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private List<String> discardHistory = new ArrayList<>();
 
 	/**
@@ -117,6 +124,7 @@ public class StoreProperties {
 	private Duration fsyncInterval = Duration.ofMillis(100);
 
 	@NestedConfigurationProperty
+	@Setting(Treatment.DEPLOYMENT_ONLY)
 	private final JdbcStoreProperties jdbc = new JdbcStoreProperties();
 
 	public @Nullable StoreType getType() {

@@ -6,6 +6,8 @@ import java.util.List;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TlsProvider;
 import dev.kvserver.server.tls.TlsVersion;
+import dev.kvserver.spring.boot.internal.settings.Setting;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,7 @@ public class TlsProperties {
 	 * --trusted-ca-file). When the bundle is reloaded, new connections use the updated
 	 * bundle.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private @Nullable String bundle;
 
 	/**
@@ -41,18 +44,21 @@ public class TlsProperties {
 	/**
 	 * Allowed common names in client certificates. Any name is allowed when empty.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private List<String> allowedCommonNames = new ArrayList<>();
 
 	/**
 	 * Allowed host names and IP addresses in client certificates (etcd:
 	 * --client-cert-allowed-hostname). Any name is allowed when empty.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private List<String> allowedHostnames = new ArrayList<>();
 
 	/**
 	 * Certificate revocation list, in PEM or DER format (etcd: --client-crl-file).
 	 * Reloaded when the file changes.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private @Nullable String crl;
 
 	/**
@@ -81,6 +87,7 @@ public class TlsProperties {
 	 * Supported TLS 1.2 cipher suites, by their Java or Go names (etcd: --cipher-suites).
 	 * When empty, the cipher suites recommended for HTTP/2 are used.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private List<String> ciphers = new ArrayList<>();
 
 	public @Nullable Boolean getEnabled() {

@@ -1,5 +1,8 @@
 package dev.kvserver.spring.boot.server.properties;
 
+import dev.kvserver.spring.boot.internal.settings.Setting;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
+
 /**
  * Properties of etcd's v2 API.
  */
@@ -13,6 +16,7 @@ public class V2Properties {
 	/**
 	 * Prefix of the keys that hold the data of the v2 API. Must end with a slash.
 	 */
+	@Setting(Treatment.KEY_PREFIX)
 	private String prefix = "/v2/";
 
 	public boolean isEnabled() {

@@ -5,6 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 import dev.kvserver.spring.boot.internal.settings.KnownProperties;
+import dev.kvserver.spring.boot.internal.settings.Setting;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,7 @@ public class KvCacheProperties implements KvPropertyGroup {
 	 * Prefix of the keys in the store. Applications with the same prefix share their
 	 * caches.
 	 */
+	@Setting(Treatment.KEY_PREFIX)
 	private String prefix = "caches/";
 
 	/**

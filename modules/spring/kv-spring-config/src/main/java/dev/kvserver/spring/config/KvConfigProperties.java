@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
+import dev.kvserver.spring.boot.internal.settings.Setting;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -12,6 +14,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
  * Properties of configuration that is imported from the store.
  */
 @ConfigurationProperties("kv.config")
+@Setting(Treatment.NEEDED_FOR_IMPORT)
 public class KvConfigProperties implements KvPropertyGroup {
 
 	/**
@@ -25,6 +28,7 @@ public class KvConfigProperties implements KvPropertyGroup {
 	 * name includes the properties below it. Log levels need no entry. All other imported
 	 * properties are ignored.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private List<String> allow = new ArrayList<>();
 
 	/**
@@ -32,6 +36,7 @@ public class KvConfigProperties implements KvPropertyGroup {
 	 * A name includes the properties below it. Anyone who can write the keys of these
 	 * properties can read all secrets of the application and run code in it.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private List<String> allowExpressions = new ArrayList<>();
 
 	/**
@@ -40,6 +45,7 @@ public class KvConfigProperties implements KvPropertyGroup {
 	 * 'spring.application.name' for this application's own keys. An empty value means no
 	 * prefix.
 	 */
+	@Setting({ Treatment.KEY_PREFIX, Treatment.KEEPS_EMPTY })
 	private String prefix = "config/";
 
 	/**

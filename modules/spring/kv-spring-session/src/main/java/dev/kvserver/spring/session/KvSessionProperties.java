@@ -1,5 +1,7 @@
 package dev.kvserver.spring.session;
 
+import dev.kvserver.spring.boot.internal.settings.Setting;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,7 @@ public class KvSessionProperties implements KvPropertyGroup {
 	 * Prefix of the keys of all sessions. Defaults to 'sessions/' followed by the
 	 * application's name, or by its package if it has no name.
 	 */
+	@Setting(Treatment.KEY_PREFIX)
 	private @Nullable String prefix;
 
 	/**

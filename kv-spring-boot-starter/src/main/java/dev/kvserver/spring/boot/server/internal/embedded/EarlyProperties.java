@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.server.internal.embedded;
 
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.internal.settings.KvBindHandler;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
@@ -17,12 +18,6 @@ import org.springframework.boot.context.properties.bind.Binder;
  */
 final class EarlyProperties {
 
-	/** The properties that a single server does not need in order to read its data. */
-	private static final String DISPENSABLE_ALONE = "kv\\.server\\.(?!store).+";
-
-	/** The other members also know a member by its name, and use its TLS settings. */
-	private static final String DISPENSABLE_IN_CLUSTER = "kv\\.server\\.(?!store|name|tls).+";
-
 	private final Binder binder;
 
 	private final BindHandler decryption;
@@ -36,14 +31,19 @@ final class EarlyProperties {
 	EarlyProperties(Binder binder, BindHandler decryption) {
 		this.binder = binder;
 		this.decryption = decryption;
-		this.cluster = bind("kv.cluster", KvClusterProperties.class, "");
-		this.server = bind("kv.server", KvServerProperties.class,
-				this.cluster.hasAddresses() ? DISPENSABLE_IN_CLUSTER : DISPENSABLE_ALONE);
-		this.backup = bind("kv.backup", KvBackupProperties.class, "");
+		this.cluster = bind("kv.cluster", KvClusterProperties.class);
+		this.server = this.cluster.hasAddresses() ? bindMember() : bind("kv.server", KvServerProperties.class);
+		this.backup = bind("kv.backup", KvBackupProperties.class);
 	}
 
-	private <T> T bind(String name, Class<T> type, String dispensable) {
-		return KvBindHandler.bindForImport(this.binder, this.decryption, name, type, dispensable);
+	private <T> T bind(String name, Class<T> type) {
+		return KvBindHandler.bindForImport(this.binder, this.decryption, name, type, Treatment.NEEDED_FOR_IMPORT);
+	}
+
+	/** The other members also know a member by its name, and use its TLS settings. */
+	private KvServerProperties bindMember() {
+		return KvBindHandler.bindForImport(this.binder, this.decryption, "kv.server", KvServerProperties.class,
+				Treatment.NEEDED_FOR_IMPORT, Treatment.NEEDED_FOR_IMPORT_IN_CLUSTER);
 	}
 
 	KvServerProperties server() {
@@ -66,7 +66,7 @@ final class EarlyProperties {
 	void requireUsableFor(KvServerOptions options) {
 		if (options.cluster().peers() != null) {
 			// The defaults of a pod can form a cluster without any property.
-			bind("kv.server", KvServerProperties.class, DISPENSABLE_IN_CLUSTER);
+			bindMember();
 		}
 		if (options.store().dataDirectory() != null) {
 			requireConstant("kv.server.store.data-dir");

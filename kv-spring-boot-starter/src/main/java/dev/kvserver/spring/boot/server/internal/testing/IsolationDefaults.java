@@ -74,10 +74,6 @@ public final class IsolationDefaults {
 
 	public static final Map<String, Object> PROPERTIES = properties();
 
-	/** A test needs neither the identity nor the logins of a deployed instance. */
-	private static final String OF_THE_DEPLOYMENT = "kv\\.(backup|cluster|registration|rate-limit\\.secret"
-			+ "|client\\.password|leader\\.identity|server\\.(name|store\\.jdbc))\\b.*";
-
 	private static final String NAME = "kvTestDefaults";
 
 	private static final String ISOLATION = "kvTestIsolation";
@@ -128,7 +124,7 @@ public final class IsolationDefaults {
 		}
 		keepLogin(environment, properties);
 		replaceMissingSecrets(environment, properties);
-		properties.put(KvBindHandler.OPTIONAL_VARIABLES, OF_THE_DEPLOYMENT);
+		properties.put(KvBindHandler.OPTIONAL_VARIABLES, "true");
 		// The in-process name must be unique in the JVM, which can hold the contexts of
 		// several tests.
 		Object name = (earlier != null) ? earlier.getProperty(IN_PROCESS_NAME) : null;

@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
+import dev.kvserver.spring.boot.internal.settings.Setting;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
 
@@ -24,25 +26,30 @@ public class KvClientProperties implements KvPropertyGroup {
 	 * 'localhost:2379' if 'kv.server.mode' is 'external'. Required with the client
 	 * starter.
 	 */
+	@Setting(Treatment.NEEDED_FOR_IMPORT)
 	private List<String> endpoints = new ArrayList<>();
 
 	/**
 	 * Login username of the server. With the embedded server, it is only used by jetcd's
 	 * client.
 	 */
+	@Setting({ Treatment.EXACT_NAME, Treatment.NEEDED_FOR_IMPORT })
 	private @Nullable String username;
 
 	/**
 	 * Login password of the server.
 	 */
+	@Setting({ Treatment.PASSWORD, Treatment.NEEDED_FOR_IMPORT, Treatment.DEPLOYMENT_ONLY })
 	private @Nullable String password;
 
+	@Setting(Treatment.NEEDED_FOR_IMPORT)
 	private final Tls tls = new Tls();
 
 	/**
 	 * Prefix to add to every key that is sent to the server and to remove from every key
 	 * that is received.
 	 */
+	@Setting({ Treatment.KEY_PREFIX, Treatment.NEEDED_FOR_IMPORT })
 	private @Nullable String namespace;
 
 	/**
@@ -201,6 +208,7 @@ public class KvClientProperties implements KvPropertyGroup {
 		 * trusted by the JVM. When the bundle is reloaded, new connections use its new
 		 * content.
 		 */
+		@Setting(Treatment.ORDINARY)
 		private @Nullable String bundle;
 
 		public @Nullable String getBundle() {

@@ -2,6 +2,8 @@ package dev.kvserver.spring.boot.properties;
 
 import java.util.List;
 
+import dev.kvserver.spring.boot.internal.settings.Setting;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
  * Configuration properties of the encryption of sessions, shared caches and values.
  */
 @ConfigurationProperties("kv.encryption")
+@Setting({ Treatment.ENCRYPTION, Treatment.MASKED })
 public class KvEncryptionProperties implements KvPropertyGroup {
 
 	/**
@@ -19,6 +22,7 @@ public class KvEncryptionProperties implements KvPropertyGroup {
 	 * are derived from 'kv.cluster.secret', and a single embedded server without backups
 	 * generates a secret.
 	 */
+	@Setting({ Treatment.SECRET, Treatment.VERBATIM })
 	private @Nullable String secret;
 
 	/**
@@ -26,6 +30,7 @@ public class KvEncryptionProperties implements KvPropertyGroup {
 	 * read. New values are also written for these secrets, so that instances that have
 	 * only a previous secret can read them.
 	 */
+	@Setting({ Treatment.BINARY_SECRET, Treatment.VERBATIM, Treatment.KEEPS_EMPTY })
 	private List<String> previousSecrets = List.of();
 
 	/**
@@ -33,6 +38,7 @@ public class KvEncryptionProperties implements KvPropertyGroup {
 	 * This instance's secrets replace a listed secret, and values that need the listed
 	 * secret become unreadable. Other secrets are not affected.
 	 */
+	@Setting(Treatment.MASKED)
 	private List<String> discardFingerprints = List.of();
 
 	public @Nullable String getSecret() {

@@ -2,6 +2,8 @@ package dev.kvserver.spring.boot.properties;
 
 import java.time.Duration;
 
+import dev.kvserver.spring.boot.internal.settings.Setting;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,7 @@ public class KvLeaderProperties implements KvPropertyGroup {
 	/**
 	 * Prefix of the keys of all elections. The role name is appended to it.
 	 */
+	@Setting(Treatment.KEY_PREFIX)
 	private String prefix = "leaders/";
 
 	/**
@@ -30,6 +33,7 @@ public class KvLeaderProperties implements KvPropertyGroup {
 	 * Defaults to a combination of the application name, the host name and the process
 	 * ID.
 	 */
+	@Setting(Treatment.DEPLOYMENT_ONLY)
 	private @Nullable String identity;
 
 	/**

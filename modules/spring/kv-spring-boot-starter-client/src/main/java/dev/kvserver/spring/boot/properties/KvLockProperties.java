@@ -2,6 +2,8 @@ package dev.kvserver.spring.boot.properties;
 
 import java.time.Duration;
 
+import dev.kvserver.spring.boot.internal.settings.Setting;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -15,6 +17,7 @@ public class KvLockProperties implements KvPropertyGroup {
 	/**
 	 * Prefix of the keys of all locks and semaphores.
 	 */
+	@Setting(Treatment.KEY_PREFIX)
 	private String prefix = "locks/";
 
 	/**

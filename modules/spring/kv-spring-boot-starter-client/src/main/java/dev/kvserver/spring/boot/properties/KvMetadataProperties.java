@@ -2,6 +2,8 @@ package dev.kvserver.spring.boot.properties;
 
 import java.time.Duration;
 
+import dev.kvserver.spring.boot.internal.settings.Setting;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,7 @@ public class KvMetadataProperties implements KvPropertyGroup {
 	 * Prefix of the keys of Spring Integration's metadata store. An empty value means no
 	 * prefix.
 	 */
+	@Setting({ Treatment.KEY_PREFIX, Treatment.KEEPS_EMPTY })
 	private String prefix = "metadata/";
 
 	/**

@@ -1,5 +1,7 @@
 package dev.kvserver.spring.boot.properties;
 
+import dev.kvserver.spring.boot.internal.settings.Setting;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +16,7 @@ public class KvRateLimitProperties implements KvPropertyGroup {
 	/**
 	 * Prefix of the keys of Bucket4j's buckets.
 	 */
+	@Setting(Treatment.KEY_PREFIX)
 	private String prefix = "rate-limits/";
 
 	/**
@@ -28,6 +31,7 @@ public class KvRateLimitProperties implements KvPropertyGroup {
 	 * guessed names or choose their slots. Changing this value resets the buckets. When
 	 * not set, it is derived from 'kv.encryption.secret'. An empty value means no secret.
 	 */
+	@Setting({ Treatment.BINARY_SECRET, Treatment.KEEPS_EMPTY, Treatment.DEPLOYMENT_ONLY })
 	private @Nullable String secret;
 
 	public String getPrefix() {

@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
+import dev.kvserver.spring.boot.internal.settings.Setting;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
 
@@ -14,11 +16,13 @@ import org.springframework.util.StringUtils;
  * Configuration properties of the registration of this application as a service.
  */
 @ConfigurationProperties("kv.registration")
+@Setting(Treatment.DEPLOYMENT_ONLY)
 public class KvRegistrationProperties implements KvPropertyGroup {
 
 	/**
 	 * Name of the service. Defaults to 'spring.application.name'.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private @Nullable String service;
 
 	/**
@@ -27,6 +31,7 @@ public class KvRegistrationProperties implements KvPropertyGroup {
 	 * registered instead of the web server's port, for example behind a proxy or in a
 	 * servlet container.
 	 */
+	@Setting(Treatment.ORDINARY)
 	private @Nullable String address;
 
 	/**
@@ -34,6 +39,7 @@ public class KvRegistrationProperties implements KvPropertyGroup {
 	 * server is registered without a prefix, and so is the web server if this value is
 	 * empty.
 	 */
+	@Setting({ Treatment.KEY_PREFIX, Treatment.KEEPS_EMPTY })
 	private String httpPrefix = "http/";
 
 	/**
@@ -50,6 +56,7 @@ public class KvRegistrationProperties implements KvPropertyGroup {
 	/**
 	 * Metadata of the instance, such as a zone or a version.
 	 */
+	@Setting({ Treatment.FREE_TEXT, Treatment.KEEPS_EMPTY })
 	private Map<String, String> metadata = new LinkedHashMap<>();
 
 	public @Nullable String getService() {

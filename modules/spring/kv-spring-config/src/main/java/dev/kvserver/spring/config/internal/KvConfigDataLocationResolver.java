@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 
 import dev.kvserver.spring.boot.internal.settings.KvBindHandler;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 import dev.kvserver.spring.config.KvConfigProperties;
 
 import org.springframework.boot.bootstrap.BootstrapRegistry.InstanceSupplier;
@@ -51,7 +52,7 @@ final class KvConfigDataLocationResolver implements ConfigDataLocationResolver<K
 		Binder binder = context.getBinder();
 		BindHandler decryption = Decryption.of(context.getBootstrapContext());
 		KvConfigProperties properties = KvBindHandler.bindForImport(binder, decryption, "kv.config",
-				KvConfigProperties.class, "");
+				KvConfigProperties.class, Treatment.NEEDED_FOR_IMPORT);
 		DocumentActivation activation = DocumentActivation.of(profiles.getAccepted(), binder);
 		if (!properties.isEnabled()) {
 			return List.of(new KvConfigDataResource(List.of(), activation, true));

@@ -8,6 +8,7 @@ import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.spring.boot.internal.embedded.BootstrapServer;
 import dev.kvserver.spring.boot.internal.settings.KvBindHandler;
 import dev.kvserver.spring.boot.internal.settings.ServerMode;
+import dev.kvserver.spring.boot.internal.settings.Treatment;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.ssl.PropertiesSslBundle;
@@ -23,9 +24,6 @@ import org.springframework.boot.ssl.SslBundles;
  * thread-safe.
  */
 public final class BootstrapClient implements AutoCloseable {
-
-	/** The properties that do not say which keys are read, or from where. */
-	private static final String DISPENSABLE = "kv\\.client\\.(?!endpoints|namespace|username|password|tls).+";
 
 	private final DefaultSslBundleRegistry bundles;
 
@@ -46,7 +44,7 @@ public final class BootstrapClient implements AutoCloseable {
 	 */
 	public BootstrapClient(Binder binder, BindHandler decryption) {
 		KvClientProperties properties = KvBindHandler.bindForImport(binder, decryption, "kv.client",
-				KvClientProperties.class, DISPENSABLE);
+				KvClientProperties.class, Treatment.NEEDED_FOR_IMPORT);
 		this.bundles = bundles(binder, decryption);
 		BootstrapServer.Provider provider = BootstrapServer.Provider.find();
 		boolean local = properties.getEndpoints().isEmpty() && (provider == null || ServerMode.of(binder).hasServer());

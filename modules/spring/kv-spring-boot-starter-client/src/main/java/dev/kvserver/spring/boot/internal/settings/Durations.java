@@ -1,7 +1,6 @@
 package dev.kvserver.spring.boot.internal.settings;
 
 import java.time.Duration;
-import java.util.regex.Pattern;
 
 import org.springframework.format.annotation.DurationFormat;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
@@ -9,10 +8,6 @@ import org.springframework.util.Assert;
 
 /** Reads the durations in settings. */
 public final class Durations {
-
-	/** In KV Server 0.3, a plain number meant seconds for all other properties. */
-	private static final Pattern WERE_MILLIS = ValueRules.names("client.retry.backoff", "cluster.heartbeat-interval",
-			"cluster.corrupt-check-interval", "config.settle-time", "server.store.fsync-interval", "server.warnings.*");
 
 	private Durations() {
 	}
@@ -42,10 +37,8 @@ public final class Durations {
 	}
 
 	/** Returns the remedy for a property whose value {@link #lacksUnit}. */
-	static String askForUnit(String property, String number) {
-		String meaning = WERE_MILLIS.matcher(property).matches() ? spell(number, "ms")
-				: spell(number, "s") + ", and most of Spring's properties read it as " + spell(number, "ms");
-		return "Add one of the units ms, s, m, h or d. KV Server 0.3 read this number as " + meaning + ".";
+	static String askForUnit(String number) {
+		return "Add one of the units ms, s, m, h or d, as in " + spell(number, "s") + " or " + spell(number, "ms") + ".";
 	}
 
 	/** Adds the unit, and for a large number, the duration in larger units. */

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -54,15 +55,22 @@ public final class KnownProperties {
 	private final Set<ConfigurationPropertyName> keyed = new HashSet<>();
 
 	public KnownProperties() {
+		groups().forEach((prefix, group) -> {
+			this.groups.add(prefix);
+			addAll(prefix, group);
+		});
+		CONDITION_PROPERTIES.stream().filter(this::isInGroup).forEach(this::add);
+	}
+
+	/** Returns the properties classes on the class path, by their prefixes. */
+	static Map<String, Class<?>> groups() {
+		Map<String, Class<?>> groups = new LinkedHashMap<>();
 		for (KvPropertyGroup group : SpringFactoriesLoader.loadFactories(KvPropertyGroup.class,
 				KnownProperties.class.getClassLoader())) {
-			String prefix = MergedAnnotations.from(group.getClass())
-				.get(ConfigurationProperties.class)
-				.getString("prefix");
-			this.groups.add(prefix);
-			addAll(prefix, group.getClass());
+			groups.put(MergedAnnotations.from(group.getClass()).get(ConfigurationProperties.class).getString("prefix"),
+					group.getClass());
 		}
-		CONDITION_PROPERTIES.stream().filter(this::isInGroup).forEach(this::add);
+		return groups;
 	}
 
 	private void addAll(String prefix, Class<?> type) {

@@ -44,16 +44,13 @@ import org.springframework.util.unit.DataSize;
 public final class KvBindHandler extends AbstractBindHandler {
 
 	/**
-	 * The property with which a test names, as a regular expression, the properties that
-	 * are unset if they have a placeholder without a value.
+	 * The property with which a test says that it can do without the variables of the
+	 * {@link Treatment#DEPLOYMENT_ONLY} properties.
 	 */
 	public static final String OPTIONAL_VARIABLES = "kv.test.optional-variables";
 
-	/**
-	 * A training run usually has no variables of the deployment. A failure within the
-	 * users is also one of {@code kv.server}, which must not be left unbound.
-	 */
-	private static final String OPTIONAL_IN_TRAINING = "kv\\.(?!server$|server\\.(auth|mode)).*";
+	/** A training run usually has no variables of the deployment. */
+	private static final String OPTIONAL_IN_TRAINING = "kv\\.(?!server\\.(auth|mode)).*";
 
 	private static final Set<String> DECLARATIONS = Set.of("kv.server.auth.users", "kv.server.auth.roles");
 
@@ -90,14 +87,14 @@ public final class KvBindHandler extends AbstractBindHandler {
 	 * have not been read yet, and the declared users and roles are ignored.
 	 * @param decryption the handler of the bootstrap context, with which libraries
 	 * decrypt values until they have processed the environment
-	 * @param dispensable a regular expression for the properties that the import can do
-	 * without. They stay unset if a placeholder has no value yet
+	 * @param needed the treatments of the properties that the import needs. The others
+	 * stay unset if a placeholder has no value yet
 	 */
 	public static <T> T bindForImport(Binder binder, BindHandler decryption, String name, Class<T> type,
-			String dispensable) {
+			Treatment... needed) {
 		try {
 			return unwrapping(() -> binder.bindOrCreate(name, Bindable.of(type),
-					new KvBindHandler(decryption, true, new Import(decryption, dispensable))));
+					new KvBindHandler(decryption, true, new Import(decryption, List.of(needed)))));
 		}
 		catch (ValueRules.UnresolvedException ex) {
 			throw new InvalidPropertiesException(ex.problem(), ex.action()
@@ -183,7 +180,7 @@ public final class KvBindHandler extends AbstractBindHandler {
 			case String text when rules != null -> {
 				String clean = rules.clean(text);
 				// The binder would take a missing item for the end of its list.
-				yield (clean.isEmpty() && !isItem(name) && !ValueRules.keepsEmpty(name.toString())) ? null : clean;
+				yield (clean.isEmpty() && !isItem(name) && !DeclaredSettings.has(name, Treatment.KEEPS_EMPTY)) ? null : clean;
 			}
 			case List<?> items -> items(name, items, rules);
 			case Map<?, ?> entries -> withVariables(name, entries, context.getBinder());
@@ -205,7 +202,7 @@ public final class KvBindHandler extends AbstractBindHandler {
 		if (rules != null && clean.equals(List.of(""))) {
 			clean.clear();
 		}
-		if (ValueRules.keepsEmpty(name.toString())) {
+		if (DeclaredSettings.has(name, Treatment.KEEPS_EMPTY)) {
 			return clean;
 		}
 		if (clean.removeIf(""::equals) && clean.isEmpty()) {
@@ -243,17 +240,23 @@ public final class KvBindHandler extends AbstractBindHandler {
 			return convertible(name, target, context, error);
 		}
 		catch (ValueRules.UnresolvedException | BindException ex) {
-			if (NestedExceptionUtils.getMostSpecificCause(ex) instanceof ValueRules.UnresolvedException && !isItem(name)
-					&& isOptional(name.toString(), context.getBinder())) {
+			if (NestedExceptionUtils.getMostSpecificCause(ex) instanceof ValueRules.UnresolvedException unresolved && !isItem(name)
+					&& isOptional(unresolved.property(), context.getBinder())) {
 				return null;
 			}
 			throw ex;
 		}
 	}
 
-	private boolean isOptional(String name, Binder binder) {
-		return (this.early != null && name.matches(this.early.dispensable())) || name.matches(TrainingRun.isActive()
-				? OPTIONAL_IN_TRAINING : binder.bind(OPTIONAL_VARIABLES, String.class).orElseGet(() -> ""));
+	private boolean isOptional(ConfigurationPropertyName name, Binder binder) {
+		if (this.early != null && !this.early.needs(name)) {
+			return true;
+		}
+		if (TrainingRun.isActive()) {
+			return name.toString().matches(OPTIONAL_IN_TRAINING);
+		}
+		return DeclaredSettings.has(name, Treatment.DEPLOYMENT_ONLY)
+				&& binder.bind(OPTIONAL_VARIABLES, Boolean.class).orElseGet(() -> false);
 	}
 
 	private static boolean isItem(ConfigurationPropertyName name) {
@@ -294,7 +297,12 @@ public final class KvBindHandler extends AbstractBindHandler {
 		return size;
 	}
 
-	private record Import(BindHandler decryption, String dispensable) {
+	private record Import(BindHandler decryption, List<Treatment> needed) {
+
+		boolean needs(ConfigurationPropertyName name) {
+			return this.needed.stream().anyMatch((treatment) -> DeclaredSettings.has(name, treatment));
+		}
+
 	}
 
 	/** Adds the handler to the binding of each {@link KvPropertyGroup} bean. */

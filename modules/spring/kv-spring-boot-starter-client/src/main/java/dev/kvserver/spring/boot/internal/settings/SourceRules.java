@@ -3,7 +3,6 @@ package dev.kvserver.spring.boot.internal.settings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 
 import dev.kvserver.api.internal.SavedText;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
@@ -19,20 +18,6 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
  * value shows no trace of these mistakes, so the rules look at its sources.
  */
 final class SourceRules {
-
-	/** With another text in one of these properties, stored data is no longer found. */
-	private static final Pattern NAMES = ValueRules.names("*name", "*.user", "client.namespace", "*prefix", "*-dir",
-			"backup.location");
-
-	/**
-	 * These texts must be exact even in the parts that come from placeholders. Others
-	 * often include a real number, such as {@code ${server.port}}.
-	 */
-	private static final Pattern EXACT = ValueRules.names("*.username", "*.user", "client.namespace",
-			"server.store.name", "*prefix");
-
-	/** A number without a unit has a documented meaning here, namely hours or days. */
-	private static final Pattern RETENTIONS = ValueRules.names("*.retention");
 
 	private static final String UNSET = "Give the variable a value, or remove it. In Compose, a variable that is "
 			+ "listed without a value is only passed on if it is set. To unset the property on purpose, give it an "
@@ -75,7 +60,7 @@ final class SourceRules {
 		}
 		Placeholders placeholders = new Placeholders(property, this.sources);
 		requireSpringDefault(placeholders);
-		if (!is(RETENTIONS)) {
+		if (!is(Treatment.DEFAULT_UNIT)) {
 			requireText(property, placeholders);
 			requireUnit(placeholders.text());
 		}
@@ -124,7 +109,7 @@ final class SourceRules {
 		boolean secret = SecretProperties.mayContainSecret(this.name.toString());
 		String action = secret ? "Write '${" + used.name() + ":' without the hyphen."
 				: "Write '" + used.with("") + "'.";
-		if (secret || is(NAMES)) {
+		if (secret || is(Treatment.NAMES_DATA)) {
 			action += " If data was already stored with this setting, it needs the value with its hyphen. In that "
 					+ "case, set " + used.name() + " to that value.";
 		}
@@ -136,12 +121,12 @@ final class SourceRules {
 
 	/** YAML reads 012345 as 5349, and 'on' as true. The original text is lost. */
 	private void requireText(ConfigurationProperty property, Placeholders placeholders) {
-		boolean secret = SecretProperties.isSecret(this.name.toString());
+		boolean secret = is(Treatment.SECRET);
 		if (!secret && this.type != String.class && this.type != List.class) {
 			return;
 		}
 		requireText(property.getValue(), this.name.toString());
-		if (secret || is(EXACT)) {
+		if (secret || is(Treatment.EXACT_NAME)) {
 			placeholders.used()
 				.stream()
 				.filter((value) -> Sources.isYaml(value.source()))
@@ -154,7 +139,7 @@ final class SourceRules {
 			String stored = " If data was already stored with this setting, it needs the text '" + value + "'.";
 			throw invalid(
 					"was read as a " + ((value instanceof Number) ? "number" : "boolean") + ", which can change it",
-					"Put the value of '" + owner + "' in quotes." + (is(NAMES) ? stored : ""));
+					"Put the value of '" + owner + "' in quotes." + (is(Treatment.NAMES_DATA) ? stored : ""));
 		}
 	}
 
@@ -162,12 +147,12 @@ final class SourceRules {
 		String number = SavedText.withoutMark(text).strip();
 		if (this.type == Duration.class && Durations.lacksUnit(number)) {
 			throw invalid("is " + number + ", which is a duration without a unit",
-					Durations.askForUnit(this.name.toString(), number));
+					Durations.askForUnit(number));
 		}
 	}
 
-	private boolean is(Pattern names) {
-		return names.matcher(this.name.toString()).matches();
+	private boolean is(Treatment treatment) {
+		return DeclaredSettings.has(this.name, treatment);
 	}
 
 	private InvalidPropertiesException invalid(String problem, String action) {

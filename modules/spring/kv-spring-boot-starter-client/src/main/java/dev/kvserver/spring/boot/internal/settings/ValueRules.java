@@ -6,42 +6,15 @@ import dev.kvserver.api.internal.SavedText;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 
 /**
  * What the text of a property means. Whitespace around a value and a byte order mark are
- * not part of it, an empty value is unset, and a placeholder must have a value. The
- * constants list the properties that differ.
+ * not part of it, an empty value is unset, and a placeholder must have a value. A
+ * property that differs declares its {@link Treatment}.
  */
 final class ValueRules {
-
-	/** Properties whose description gives an empty value a meaning, or that refuse it. */
-	private static final Pattern KEEPS_EMPTY = names("server.store.data-dir", "cluster.service", "rate-limit.secret",
-			"config.prefix", "metadata.prefix", "registration.http-prefix", "registration.metadata*",
-			"encryption.previous-secrets", "server.auth.users*.password", "server.auth.users*.password-hash",
-			"server.auth.roles*");
-
-	/**
-	 * Stored data can depend on each character of these values, so their readers get them
-	 * unchanged.
-	 */
-	private static final Pattern VERBATIM = names("server.store.data-dir", "server.store.wal-dir", "encryption.secret",
-			"encryption.previous-secrets", "cluster.secret", "cluster.previous-secret");
-
-	/** These values say where the data is, so a changed text would find no data. */
-	private static final Pattern PLACES = names("client.namespace", "server.store.name", "*.prefix", "*.http-prefix");
-
-	/** Spaces can be part of a password. */
-	private static final Pattern PASSWORDS = names("*.password");
-
-	/** Values may have been encrypted with these secrets. */
-	private static final Pattern ENCRYPTING = names("encryption.*", "cluster.*secret");
-
-	/** Secrets that can be the content of any file. */
-	private static final Pattern ANY_BYTES = names("encryption.previous-secrets", "rate-limit.secret");
-
-	/** Any text is valid here. */
-	private static final Pattern FREE_TEXT = names("registration.metadata*");
 
 	private static final Pattern QUOTE = Pattern.compile("^[\"'\\p{Pi}]");
 
@@ -58,17 +31,6 @@ final class ValueRules {
 		this.sources = sources;
 	}
 
-	/** Matches names below {@code kv} and their list items. A * stands for any text. */
-	static Pattern names(String... names) {
-		return Pattern
-			.compile("kv\\.(" + String.join("|", names).replace(".", "\\.").replace("*", ".*") + ")(\\[\\d+])?");
-	}
-
-	/** Whether an empty value of a property differs from no value. */
-	static boolean keepsEmpty(String name) {
-		return KEEPS_EMPTY.matcher(name).matches();
-	}
-
 	/**
 	 * Returns the value without the traces of the file or the variable that it came from.
 	 * @param text the value or one of its items, after Spring has replaced placeholders
@@ -76,7 +38,7 @@ final class ValueRules {
 	 */
 	String clean(String text) {
 		requireResolved(text);
-		if (isSecret()) {
+		if (is(Treatment.SECRET)) {
 			requireUtf8(text);
 		}
 		String unmarked = SavedText.withoutMark(text);
@@ -84,15 +46,15 @@ final class ValueRules {
 		if (clean.isEmpty()) {
 			return clean;
 		}
-		if (is(PLACES) && !clean.equals(text)) {
+		if (is(Treatment.KEY_PREFIX) && !clean.equals(text)) {
 			throw invalid("has a space, a line end or a byte order mark at its start or its end",
 					"Remove it. Data that was stored with it stays under the previous name.");
 		}
-		if (!isSecret() && !is(VERBATIM) && !is(FREE_TEXT)) {
+		if (!is(Treatment.SECRET) && !is(Treatment.VERBATIM) && !is(Treatment.FREE_TEXT)) {
 			requireWithout(QUOTE, clean, "has quotes");
 			requireWithout(COMMENT, clean, "has a comment");
 		}
-		return is(VERBATIM) ? text : is(PASSWORDS) ? unmarked.replaceFirst("\r?\n$|\r$", "") : clean;
+		return is(Treatment.VERBATIM) ? text : is(Treatment.PASSWORD) ? unmarked.replaceFirst("\r?\n$|\r$", "") : clean;
 	}
 
 	/**
@@ -103,11 +65,11 @@ final class ValueRules {
 		String placeholder = text.contains("${") ? new Placeholders(this.property, this.sources).unresolved() : null;
 		if (placeholder != null) {
 			// In a longer secret, the name could be a part of the secret.
-			String name = (!isSecret() || text.equals("${" + placeholder + "}")) ? "'" + placeholder + "'"
+			String name = (!is(Treatment.SECRET) || text.equals("${" + placeholder + "}")) ? "'" + placeholder + "'"
 					: "that it names";
-			throw new UnresolvedException(describe("has a placeholder without a value"),
+			throw new UnresolvedException(this.property.getName(), describe("has a placeholder without a value"),
 					"Set the environment variable or the property " + name
-							+ (is(ENCRYPTING) ? ", outside of the store" : "")
+							+ (is(Treatment.ENCRYPTION) ? ", outside of the store" : "")
 							+ ". If the text is meant literally, or data was already stored with it, "
 							+ "write '\\${' instead of '${', or '\\\\${' in a properties file.");
 		}
@@ -125,21 +87,17 @@ final class ValueRules {
 
 	/** Spring decodes files as UTF-8, which replaces other bytes or leaves zeros. */
 	private void requireUtf8(String text) {
-		if (!is(ANY_BYTES) && (text.indexOf('\uFFFD') >= 0 || text.indexOf(0) >= 0)) {
+		if (!is(Treatment.BINARY_SECRET) && (text.indexOf('\uFFFD') >= 0 || text.indexOf(0) >= 0)) {
 			throw invalid("is not UTF-8",
-					"Save its file as UTF-8." + (is(ENCRYPTING)
+					"Save its file as UTF-8." + (is(Treatment.ENCRYPTION)
 							? " That makes it another secret, so if values were encrypted with it, "
 									+ "provide an unchanged copy of the file as 'kv.encryption.previous-secrets[0]'."
 							: ""));
 		}
 	}
 
-	private boolean isSecret() {
-		return SecretProperties.isSecret(this.property.getName().toString());
-	}
-
-	private boolean is(Pattern names) {
-		return names.matcher(this.property.getName().toString()).matches();
+	private boolean is(Treatment treatment) {
+		return DeclaredSettings.has(this.property.getName(), treatment);
 	}
 
 	private InvalidPropertiesException invalid(String problem, String action) {
@@ -155,8 +113,15 @@ final class ValueRules {
 
 		private static final long serialVersionUID = 1L;
 
-		UnresolvedException(String problem, String action) {
+		private final transient ConfigurationPropertyName property;
+
+		UnresolvedException(ConfigurationPropertyName property, String problem, String action) {
 			super(problem, action);
+			this.property = property;
+		}
+
+		ConfigurationPropertyName property() {
+			return this.property;
 		}
 
 	}
