@@ -38,7 +38,8 @@ class DeclaredSettingsTests {
 
 	@Test
 	void clientStarterKnowsTheSecretsOfTheServer() {
-		assertThat(this.declarations).filteredOn((field) -> field.name().matches("kv\\.(server|cluster|backup|console).*"))
+		assertThat(this.declarations)
+			.filteredOn((field) -> field.name().matches("kv\\.(server|cluster|backup|console).*"))
 			.filteredOn((field) -> field.has(Treatment.SECRET) || field.has(Treatment.MASKED))
 			.as("DeclaredSettings.SERVER_SECRETS")
 			.containsExactlyInAnyOrderElementsOf(DeclaredSettings.SERVER_SECRETS);

@@ -50,11 +50,18 @@ class PropertiesPageTests {
 			- An empty item in a list is skipped. The start fails if the list has no other item, or belongs to a role.
 			- A placeholder without a value fails the start. For the text `${NAME}` itself, write `\\${NAME}`, or
 			  `\\\\${NAME}` in a properties file.
-			- Write a default as `${NAME:value}`, and a negative one as `${NAME: -1}`. The shell's `:-` is refused.
+			- Write a default as `${NAME:value}`, and a negative one as `${NAME: -1}`. A default that is
+			  used must not begin with `-`, `?`, `=`, a quote or `#{`, since Spring would keep these characters.
+			- A declared user's password must not be an unexpanded variable, such as `$NAME` or `$(NAME)`. For other
+			  secrets, such a value causes a warning.
 			- Spaces and line ends around a value are dropped. A password keeps its spaces. Around a namespace, a
 			  key prefix or the name of the store, they fail the start.
-			- Put text in quotes if YAML would read it as a number or a boolean. Outside of YAML, quotes and comments
-			  fail the start, except in secrets.
+			- Put text in quotes if YAML would read it as a number or a boolean. Plain whole numbers, `true` and
+			  `false` need no quotes in metadata, in the server's name, or in a property that a placeholder refers to,
+			  unless they become part of a secret. Outside of YAML, quotes and comments fail the start,
+			  except in secrets.
+			- If a name, a prefix or a folder is refused, correcting it would select other data. The message therefore
+			  also shows how to keep the text under which your data is stored.
 			- Put the name of a user, a role or a cache in brackets unless it only has ASCII letters, digits,
 			  `-` and `_`: `"[system:node]"`. An environment variable has only the letters and digits of the name, as in
 			  `KV_CACHE_CACHES_EXCHANGERATES_SHARED`.

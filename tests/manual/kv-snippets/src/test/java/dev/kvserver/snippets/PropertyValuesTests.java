@@ -344,12 +344,12 @@ class PropertyValuesTests {
 			kv.client.request-timeout: "-" | such as 500ms or 1h30m
 			kv.client.request-timeout: ${NOT_SET:-} | Write '${NOT_SET:}'
 			kv.server.store.quota: ${NOT_SET:-1MB} | For a negative default, write '${NOT_SET: -1MB}'
-			kv.server.store.data-dir: ${NOT_SET:-/var/lib/kv} | it needs the value with its hyphen
-			kv.client.password: ${NOT_SET:-5349} | it needs the value with its hyphen
+			kv.server.store.data-dir: ${NOT_SET:-/var/lib/kv} | kv.server.store.data-dir: '-/var/lib/kv'
+			kv.client.password: ${NOT_SET:-5349} | it needs the default exactly as it is written
 			{ kv.client.namespace: "${tenant}/", tenant: "${A:${B:-shop}}" } | Write '${A:${B:shop}}'
 			kv.cache.time-to-live: 600000 | as in '600000s' (6d22h40m) or '600000ms' (10m).
 			kv.cluster.heartbeat-interval: 100 | as in '100s' (1m40s) or '100ms'.
-			kv.server.store.name: 2024.10 | it needs the text '2024.1'
+			kv.server.store.name: 2024.10 | kv.server.store.name: '2024.1'
 			kv.client.username: 007 | Put the value of 'kv.client.username' in quotes
 			{ kv.client.namespace: "${tenant}/", tenant: 007 } | Put the value of 'tenant' in quotes
 			kv.server.auth.users: { 007: { roles: a } } | Put that name in quotes

@@ -166,7 +166,7 @@ public class AuthProperties {
 		/**
 		 * Password, at most 72 bytes.
 		 */
-		@Setting({ Treatment.PASSWORD, Treatment.KEEPS_EMPTY })
+		@Setting({ Treatment.USER_PASSWORD, Treatment.KEEPS_EMPTY })
 		private @Nullable String password;
 
 		/**

@@ -31,7 +31,8 @@ public class KvServerProperties implements KvPropertyGroup {
 	 * a pod and the store is in a database. Otherwise, defaults to
 	 * 'spring.application.name', or 'default' if that is not set.
 	 */
-	@Setting({ Treatment.NAMES_DATA, Treatment.NEEDED_FOR_IMPORT_IN_CLUSTER, Treatment.DEPLOYMENT_ONLY })
+	@Setting({ Treatment.NAMES_DATA, Treatment.ACCEPTS_NUMBERS, Treatment.NEEDED_FOR_IMPORT_IN_CLUSTER,
+			Treatment.DEPLOYMENT_ONLY })
 	private @Nullable String name;
 
 	/**

@@ -56,7 +56,7 @@ public class KvRegistrationProperties implements KvPropertyGroup {
 	/**
 	 * Metadata of the instance, such as a zone or a version.
 	 */
-	@Setting({ Treatment.FREE_TEXT, Treatment.KEEPS_EMPTY })
+	@Setting({ Treatment.FREE_TEXT, Treatment.ACCEPTS_NUMBERS, Treatment.KEEPS_EMPTY })
 	private Map<String, String> metadata = new LinkedHashMap<>();
 
 	public @Nullable String getService() {

@@ -38,7 +38,8 @@ public final class DeclaredSettings {
 			new Declaration("kv.cluster.previous-secret", String.class, Treatment.SECRET, Treatment.ENCRYPTION,
 					Treatment.VERBATIM),
 			new Declaration("kv.server.auth.users", Map.class, Treatment.MASKED),
-			new Declaration("kv.server.auth.users.*.password", String.class, Treatment.PASSWORD, Treatment.KEEPS_EMPTY),
+			new Declaration("kv.server.auth.users.*.password", String.class, Treatment.USER_PASSWORD,
+					Treatment.KEEPS_EMPTY),
 			new Declaration("kv.server.auth.users.*.password-hash", String.class, Treatment.SECRET,
 					Treatment.KEEPS_EMPTY),
 			new Declaration("kv.server.store.jdbc.url", String.class, Treatment.MASKED),
@@ -80,9 +81,9 @@ public final class DeclaredSettings {
 
 	/** A key or an index follows a dot, or is in brackets. */
 	private static Pattern namesWith(Treatment treatment) {
-		return Pattern.compile(with(treatment)
-			.map((declaration) -> declaration.name().replace(".", "\\.").replace("\\.*", "[.\\[].*"))
-			.collect(Collectors.joining("|", "(", ")([.\\[].*)?")));
+		return Pattern.compile(
+				with(treatment).map((declaration) -> declaration.name().replace(".", "\\.").replace("\\.*", "[.\\[].*"))
+					.collect(Collectors.joining("|", "(", ")([.\\[].*)?")));
 	}
 
 	static Stream<Declaration> with(Treatment treatment) {

@@ -38,7 +38,8 @@ public final class Durations {
 
 	/** Returns the remedy for a property whose value {@link #lacksUnit}. */
 	static String askForUnit(String number) {
-		return "Add one of the units ms, s, m, h or d, as in " + spell(number, "s") + " or " + spell(number, "ms") + ".";
+		return "Add one of the units ms, s, m, h or d, as in " + spell(number, "s") + " or " + spell(number, "ms")
+				+ ".";
 	}
 
 	/** Adds the unit, and for a large number, the duration in larger units. */

@@ -252,6 +252,9 @@ public final class KnownProperties {
 			// Users guess this name, and 'kv.server.v2.enabled' would mislead them.
 			return ConfigurationPropertyName.of(ServerMode.PROPERTY);
 		}
+		if (plain(name).equals("kvserverport")) {
+			return ConfigurationPropertyName.of("kv.server.listen.addresses");
+		}
 		String plain = lacksServer(name) ? withServer(name) : plain(name);
 		return this.names.entrySet()
 			.stream()

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
@@ -180,7 +181,8 @@ public final class KvBindHandler extends AbstractBindHandler {
 			case String text when rules != null -> {
 				String clean = rules.clean(text);
 				// The binder would take a missing item for the end of its list.
-				yield (clean.isEmpty() && !isItem(name) && !DeclaredSettings.has(name, Treatment.KEEPS_EMPTY)) ? null : clean;
+				yield (clean.isEmpty() && !isItem(name) && !DeclaredSettings.has(name, Treatment.KEEPS_EMPTY)) ? null
+						: clean;
 			}
 			case List<?> items -> items(name, items, rules);
 			case Map<?, ?> entries -> withVariables(name, entries, context.getBinder());
@@ -240,8 +242,8 @@ public final class KvBindHandler extends AbstractBindHandler {
 			return convertible(name, target, context, error);
 		}
 		catch (ValueRules.UnresolvedException | BindException ex) {
-			if (NestedExceptionUtils.getMostSpecificCause(ex) instanceof ValueRules.UnresolvedException unresolved && !isItem(name)
-					&& isOptional(unresolved.property(), context.getBinder())) {
+			if (NestedExceptionUtils.getMostSpecificCause(ex) instanceof ValueRules.UnresolvedException unresolved
+					&& !isItem(name) && isOptional(unresolved.property(), context.getBinder())) {
 				return null;
 			}
 			throw ex;
@@ -273,16 +275,30 @@ public final class KvBindHandler extends AbstractBindHandler {
 			return null;
 		}
 		ConfigurationProperty property = context.getConfigurationProperty();
-		if (text == null || property == null || error instanceof ConverterNotFoundException) {
+		Class<?> type = target.getType().toClass();
+		// Spring has no converter for some numbers of YAML, but has one for their text.
+		if (text == null || property == null || (error instanceof ConverterNotFoundException && !isValue(type))) {
 			return super.onFailure(name, target, context, error);
 		}
 		String clean = new ValueRules(property, this.sources).clean(text);
-		Class<?> type = target.getType().toClass();
+		if (type.isEnum()) {
+			return constant(type, clean);
+		}
 		if (type == DataSize.class) {
 			return converted(name, clean, KvBindHandler::size);
 		}
 		return (type == Duration.class && !clean.matches("[+-]?\\d+")) ? converted(name, clean, Durations::parse)
 				: clean;
+	}
+
+	/** Finds the constant for a version, such as {@code TLS1_2} for 1.2 or TLSv1.2. */
+	private static String constant(Class<?> type, String text) {
+		String version = text.replaceFirst("(?i)^TLSv", "").replace('.', '_');
+		return Stream.of(type.getEnumConstants())
+			.map((constant) -> ((Enum<?>) constant).name())
+			.filter((name) -> version.matches("\\d+_\\d+") && name.endsWith(version))
+			.findFirst()
+			.orElse(text);
 	}
 
 	private static Object converted(ConfigurationPropertyName name, String text, Function<String, Object> conversion) {

@@ -28,7 +28,7 @@ final class Placeholders {
 
 	private static final PropertyPlaceholderHelper STRICT = new PropertyPlaceholderHelper("${", "}", ":", '\\', false);
 
-	private static final Pattern SHELL_DEFAULT = Pattern.compile("(?<!\\\\)\\$\\{([^${}:]+):-");
+	private static final Pattern FOREIGN_DEFAULT = Pattern.compile("(?<!\\\\)\\$\\{([^${}:]+):([-?=\"'\\p{Pi}]|#\\{)");
 
 	private final String original;
 
@@ -73,14 +73,14 @@ final class Placeholders {
 		return List.copyOf(this.used);
 	}
 
-	/** Returns a default that is used and is written as in a shell, or {@code null}. */
-	@Nullable ShellDefault shellDefault() {
+	/** Returns a default that is used and is not in Spring's syntax, or {@code null}. */
+	@Nullable ForeignDefault foreignDefault() {
 		List<String> texts = new ArrayList<>(List.of(this.original));
 		this.used.forEach((value) -> texts.add(value.content().toString()));
 		for (String each : texts) {
-			for (MatchResult match : SHELL_DEFAULT.matcher(each).results().toList()) {
+			for (MatchResult match : FOREIGN_DEFAULT.matcher(each).results().toList()) {
 				if (List.of().equals(this.values.get(match.group(1)))) {
-					return new ShellDefault(match.group(1), each);
+					return new ForeignDefault(match.group(1), match.group(2), each);
 				}
 			}
 		}
@@ -149,15 +149,17 @@ final class Placeholders {
 	}
 
 	/**
-	 * A placeholder such as <code>${NAME:-default}</code>.
+	 * A placeholder such as <code>${NAME:-default}</code>, whose default begins with
+	 * characters that have a meaning in a shell or in {@code @Value}.
 	 *
-	 * @param text the whole value that contains it
+	 * @param start those characters
+	 * @param text the whole value that contains the placeholder
 	 */
-	record ShellDefault(String name, String text) {
+	record ForeignDefault(String name, String start, String text) {
 
-		/** Returns the text with other characters in place of the hyphen. */
+		/** Returns the text with other characters in place of the start. */
 		String with(String replacement) {
-			return this.text.replace("${" + this.name + ":-", "${" + this.name + ":" + replacement);
+			return this.text.replace("${" + this.name + ":" + this.start, "${" + this.name + ":" + replacement);
 		}
 
 	}

@@ -7,6 +7,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 
@@ -18,6 +21,15 @@ public final class SecretProperties {
 	private static final Pattern MASKED = spellings(Treatment.MASKED);
 
 	private static final Pattern ORDINARY = spellings(Treatment.ORDINARY);
+
+	/** A reference in the syntax of Kubernetes or of a shell. */
+	private static final Pattern VARIABLE = Pattern.compile("\\$(\\([A-Z_][A-Z0-9_]*\\)|[A-Z_][A-Z0-9_]*)");
+
+	/** The remedy for a secret that {@link #looksLikeVariable}. */
+	static final String EXPAND = "Spring only expands ${NAME}, and Kubernetes only expands $(NAME) "
+			+ "if that variable is defined earlier in the same container.";
+
+	private static final Log logger = LogFactory.getLog(SecretProperties.class);
 
 	private SecretProperties() {
 	}
@@ -34,6 +46,22 @@ public final class SecretProperties {
 		String letters = letters(name);
 		return SECRET.matcher(letters).matches()
 				|| (MASKED.matcher(letters).lookingAt() && !ORDINARY.matcher(letters).matches());
+	}
+
+	static boolean looksLikeVariable(String secret) {
+		return VARIABLE.matcher(secret.strip()).matches();
+	}
+
+	/**
+	 * Warns about each secret that looks like a variable. Only the passwords of declared
+	 * users are refused for that, since data or another system can depend on the others.
+	 */
+	static void warnAboutVariables(Binder binder) {
+		DeclaredSettings.with(Treatment.SECRET)
+			.filter((secret) -> !secret.name().contains("*"))
+			.filter((secret) -> values(binder, secret).anyMatch(SecretProperties::looksLikeVariable))
+			.forEach((secret) -> logger
+				.warn("The secret '" + secret.name() + "' looks like a variable that was not expanded. " + EXPAND));
 	}
 
 	/** Returns the secrets that are set, without checking them. */

@@ -1,5 +1,6 @@
 package dev.kvserver.spring.boot.internal.settings;
 
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,13 +62,13 @@ final class SourceRules {
 		Placeholders placeholders = new Placeholders(property, this.sources);
 		requireSpringDefault(placeholders);
 		if (!is(Treatment.DEFAULT_UNIT)) {
-			requireText(property, placeholders);
+			requireText(property, found.getFirst(), placeholders);
 			requireUnit(placeholders.text());
 		}
 		Placeholders.Value variable = placeholders.hidingVariable();
 		if (variable != null) {
-			throw hidden(variable.name(), "the default of its placeholder in '" + this.name + "'",
-					property.getOrigin());
+			throw hidden(variable.name(), "the default of its placeholder in '" + this.name + "'", property.getOrigin(),
+					placeholders.text());
 		}
 	}
 
@@ -92,62 +93,88 @@ final class SourceRules {
 		Placeholders value = (property != null) ? new Placeholders(property, this.sources) : null;
 		if (value == null || !value.text().isBlank() || value.hidingVariable() != null) {
 			throw hidden(Sources.nameOf(variable), "the value of '" + this.name + "'",
-					(property != null) ? property.getOrigin() : Sources.nameOf(next));
+					(property != null) ? property.getOrigin() : Sources.nameOf(next), "");
 		}
 	}
 
-	private static InvalidPropertiesException hidden(String variable, String what, @Nullable Object origin) {
-		return new InvalidPropertiesException("The environment variable " + variable + " is empty, and hides " + what
-				+ ((origin != null) ? " (" + origin + ")." : "."), UNSET);
+	private InvalidPropertiesException hidden(String variable, String what, @Nullable Object origin, String text) {
+		return new InvalidPropertiesException(
+				"The environment variable " + variable + " is empty, and hides " + what
+						+ ((origin != null) ? " (" + origin + ")." : "."),
+				UNSET + StoredText.howToKeep(this.name, text));
 	}
 
 	private void requireSpringDefault(Placeholders placeholders) {
-		Placeholders.ShellDefault used = placeholders.shellDefault();
+		Placeholders.ForeignDefault used = placeholders.foreignDefault();
 		if (used == null) {
 			return;
 		}
 		boolean secret = SecretProperties.mayContainSecret(this.name.toString());
-		String action = secret ? "Write '${" + used.name() + ":' without the hyphen."
-				: "Write '" + used.with("") + "'.";
-		if (secret || is(Treatment.NAMES_DATA)) {
-			action += " If data was already stored with this setting, it needs the value with its hyphen. In that "
-					+ "case, set " + used.name() + " to that value.";
+		String action = remedy(used, secret);
+		if (secret && !is(Treatment.USER_PASSWORD)) {
+			action += " If data was already stored with this setting, it needs the default exactly as it is written "
+					+ "after the colon. In that case, set " + used.name() + " to that text.";
 		}
-		else if (used.text().matches("(?s).*:-\\d.*")) {
+		else if (!secret && !is(Treatment.NAMES_DATA) && used.text().matches("(?s).*:-\\d.*")) {
 			action += " For a negative default, write '" + used.with(" -") + "'.";
 		}
-		throw invalid("has a default that is written as in a shell, so Spring would keep the hyphen of ':-'", action);
+		throw invalid(
+				"uses the default of " + used.name() + ", which is written as in a shell or an expression. "
+						+ "Spring would keep the " + used.start() + " after the colon as a part of the value",
+				action + StoredText.howToKeep(this.name, placeholders.text()));
+	}
+
+	private static String remedy(Placeholders.ForeignDefault used, boolean secret) {
+		String opening = "'${" + used.name();
+		return switch (used.start()) {
+			case "-", "=" -> secret ? "Write " + opening + ":' without the '" + used.start() + "'."
+					: "Write '" + used.with("") + "'.";
+			case "?" -> "Set " + used.name() + ", and write " + opening + "}', which fails the start if it is not set.";
+			case "#{" -> "Set " + used.name() + ", or write a default without an expression, such as " + opening
+					+ ":}' for an empty value.";
+			default -> "Set " + used.name() + ", or write the default without quotes.";
+		};
 	}
 
 	/** YAML reads 012345 as 5349, and 'on' as true. The original text is lost. */
-	private void requireText(ConfigurationProperty property, Placeholders placeholders) {
+	private void requireText(ConfigurationProperty property, ConfigurationPropertySource source,
+			Placeholders placeholders) {
 		boolean secret = is(Treatment.SECRET);
 		if (!secret && this.type != String.class && this.type != List.class) {
 			return;
 		}
-		requireText(property.getValue(), this.name.toString());
+		Placeholders.Value own = new Placeholders.Value(Sources.nameOf(property), property.getValue(), source);
+		if (!(is(Treatment.ACCEPTS_NUMBERS) && keepsItsText(own))) {
+			requireText(own.content(), this.name.toString(), placeholders);
+		}
 		if (secret || is(Treatment.EXACT_NAME)) {
 			placeholders.used()
 				.stream()
-				.filter((value) -> Sources.isYaml(value.source()))
-				.forEach((value) -> requireText(value.content(), value.name()));
+				.filter((value) -> Sources.isYaml(value.source()) && (secret || !keepsItsText(value)))
+				.forEach((value) -> requireText(value.content(), value.name(), placeholders));
 		}
 	}
 
-	private void requireText(Object value, String owner) {
+	/** Whether a value is a whole number or a boolean that prints as it was written. */
+	private static boolean keepsItsText(Placeholders.Value value) {
+		Object content = value.content();
+		return (content instanceof Integer || content instanceof Long || content instanceof BigInteger
+				|| content instanceof Boolean) && !Sources.hasOtherSpelling(value.source(), value.name(), content);
+	}
+
+	private void requireText(Object value, String owner, Placeholders placeholders) {
 		if (value instanceof Number || value instanceof Boolean) {
-			String stored = " If data was already stored with this setting, it needs the text '" + value + "'.";
 			throw invalid(
 					"was read as a " + ((value instanceof Number) ? "number" : "boolean") + ", which can change it",
-					"Put the value of '" + owner + "' in quotes." + (is(Treatment.NAMES_DATA) ? stored : ""));
+					"Put the value of '" + owner + "' in quotes."
+							+ StoredText.howToKeep(this.name, placeholders.text()));
 		}
 	}
 
 	private void requireUnit(String text) {
 		String number = SavedText.withoutMark(text).strip();
 		if (this.type == Duration.class && Durations.lacksUnit(number)) {
-			throw invalid("is " + number + ", which is a duration without a unit",
-					Durations.askForUnit(number));
+			throw invalid("is " + number + ", which is a duration without a unit", Durations.askForUnit(number));
 		}
 	}
 

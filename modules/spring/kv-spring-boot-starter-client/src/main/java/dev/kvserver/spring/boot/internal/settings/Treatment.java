@@ -20,6 +20,9 @@ public enum Treatment {
 	/** A secret that keeps its spaces, and only loses the line ends that follow it. */
 	PASSWORD(SECRET),
 
+	/** A password that this setting assigns, so that a mistake would let anybody in. */
+	USER_PASSWORD(PASSWORD),
+
 	/** A secret that can be the content of any file, even if that is not UTF-8. */
 	BINARY_SECRET(SECRET),
 
@@ -43,6 +46,9 @@ public enum Treatment {
 
 	/** The value may contain quotes or {@code #}. */
 	FREE_TEXT,
+
+	/** A whole number or a boolean needs no quotes in YAML. */
+	ACCEPTS_NUMBERS,
 
 	/** An empty value has a meaning or is refused, instead of being unset. */
 	KEEPS_EMPTY,

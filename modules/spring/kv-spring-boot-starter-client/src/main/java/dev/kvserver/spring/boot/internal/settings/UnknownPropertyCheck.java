@@ -32,6 +32,7 @@ import org.springframework.boot.origin.Origin;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.util.StringUtils;
 
 /**
  * Rejects unknown properties, as etcd rejects unknown flags: with a misspelled data
@@ -43,8 +44,7 @@ public final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 	private static final Log logger = LogFactory.getLog(UnknownPropertyCheck.class);
 
 	/** Variables that Kubernetes sets for a service named {@code kv-server}. */
-	private static final Pattern KUBERNETES_VARIABLE = Pattern
-		.compile(".*_(SERVICE_HOST|SERVICE_PORT.*|PORT|PORT_\\d+_.*)");
+	private static final Pattern KUBERNETES_VARIABLE = Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT.*|PORT_\\d+_.*)");
 
 	private static final Pattern SERVER_PROPERTY = Pattern.compile("(?i)kv[._](server|cluster|backup|console)[._].*");
 
@@ -70,6 +70,7 @@ public final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 				checkMisplacedVariables(properties, sources, known, objects);
 			}
 		}
+		SecretProperties.warnAboutVariables(Binder.get(this.environment));
 	}
 
 	/**
@@ -81,7 +82,8 @@ public final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 			Iterable<ConfigurationPropertySource> sources, KnownProperties known,
 			Collection<ConfigurationPropertyName> objects) {
 		for (String name : properties.getPropertyNames()) {
-			if (name.startsWith("KV_") && isVariable(name, known, objects) && !isUsed(name, sources)) {
+			if (StringUtils.startsWithIgnoreCase(name, "KV_") && isVariable(name, known, objects)
+					&& !isUsed(name, sources)) {
 				String problem = "'" + name + "' in " + properties.getName()
 						+ " has no effect, since only an environment variable can have such a name.";
 				String action = "Give it the name of its property, with dots and in lower case, or refer to it with "
@@ -121,7 +123,7 @@ public final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 				+ "or set 'kv.server.mode=external' to ignore all settings of the server.";
 		if (source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource variables) {
 			Stream.of(variables.getPropertyNames())
-				.filter(SERVER_PROPERTY.asMatchPredicate().and(KUBERNETES_VARIABLE.asMatchPredicate().negate()))
+				.filter((name) -> SERVER_PROPERTY.matcher(name).matches() && !isServiceLink(name, variables))
 				.forEach((name) -> logger.warn(problem.formatted(name) + " " + action));
 		}
 		else if (source instanceof IterableConfigurationPropertySource properties) {
@@ -234,11 +236,16 @@ public final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 		return known.isInGroup(name) || known.lacksServer(name);
 	}
 
+	/** Users also try {@code KV_SERVER_PORT}, but only Kubernetes sets it to a URL. */
+	private static boolean isServiceLink(String name, SystemEnvironmentPropertySource variables) {
+		return KUBERNETES_VARIABLE.matcher(name).matches() || (name.endsWith("_PORT")
+				&& String.valueOf(variables.getProperty(name)).matches("(tcp|udp|sctp)://.*"));
+	}
+
 	private static void warn(SystemEnvironmentPropertySource variables, KnownProperties known,
 			Collection<ConfigurationPropertyName> objects) {
 		for (String name : variables.getPropertyNames()) {
-			if (isKvProperty(name, known) && !KUBERNETES_VARIABLE.matcher(name).matches()
-					&& !isVariable(name, known, objects)) {
+			if (isKvProperty(name, known) && !isServiceLink(name, variables) && !isVariable(name, known, objects)) {
 				logger.warn("The environment variable " + name
 						+ " does not correspond to a property of the KV server. The nearest is '" + known.nearest(name)
 						+ "'");

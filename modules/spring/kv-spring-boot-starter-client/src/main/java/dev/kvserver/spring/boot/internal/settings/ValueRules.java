@@ -46,15 +46,21 @@ final class ValueRules {
 		if (clean.isEmpty()) {
 			return clean;
 		}
+		if (is(Treatment.USER_PASSWORD) && SecretProperties.looksLikeVariable(clean)) {
+			throw invalid("looks like a variable that was not expanded, so anybody could guess the password",
+					SecretProperties.EXPAND + " If that text is the password, choose another one, or set the "
+							+ "user's 'password-hash' instead.");
+		}
 		if (is(Treatment.KEY_PREFIX) && !clean.equals(text)) {
 			throw invalid("has a space, a line end or a byte order mark at its start or its end",
-					"Remove it. Data that was stored with it stays under the previous name.");
+					"Remove it." + howToKeep(text));
 		}
 		if (!is(Treatment.SECRET) && !is(Treatment.VERBATIM) && !is(Treatment.FREE_TEXT)) {
 			requireWithout(QUOTE, clean, "has quotes");
 			requireWithout(COMMENT, clean, "has a comment");
 		}
-		return is(Treatment.VERBATIM) ? text : is(Treatment.PASSWORD) ? unmarked.replaceFirst("\r?\n$|\r$", "") : clean;
+		return is(Treatment.VERBATIM) ? text
+				: is(Treatment.PASSWORD) ? unmarked.replaceFirst("[\r\n]\\s*\\z", "") : clean;
 	}
 
 	/**
@@ -70,8 +76,9 @@ final class ValueRules {
 			throw new UnresolvedException(this.property.getName(), describe("has a placeholder without a value"),
 					"Set the environment variable or the property " + name
 							+ (is(Treatment.ENCRYPTION) ? ", outside of the store" : "")
-							+ ". If the text is meant literally, or data was already stored with it, "
-							+ "write '\\${' instead of '${', or '\\\\${' in a properties file.");
+							+ ". If the text is meant literally"
+							+ (is(Treatment.SECRET) ? ", or is in use already" : "")
+							+ ", write '\\${' instead of '${', or '\\\\${' in a properties file." + howToKeep(text));
 		}
 	}
 
@@ -81,7 +88,7 @@ final class ValueRules {
 				&& trace.matcher(this.property.getValue().toString()).find())) {
 			throw invalid(problem + ", which would be part of its value",
 					"Remove that part, since Docker's --env-file and properties files pass it on. If it is meant, "
-							+ "or data was already stored with it, write the whole value as a string in a YAML file.");
+							+ "write the whole value as a string in a YAML file." + howToKeep(text));
 		}
 	}
 
@@ -94,6 +101,10 @@ final class ValueRules {
 									+ "provide an unchanged copy of the file as 'kv.encryption.previous-secrets[0]'."
 							: ""));
 		}
+	}
+
+	private String howToKeep(String text) {
+		return StoredText.howToKeep(this.property.getName(), text);
 	}
 
 	private boolean is(Treatment treatment) {
