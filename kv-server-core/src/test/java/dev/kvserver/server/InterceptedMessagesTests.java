@@ -1,5 +1,6 @@
 package dev.kvserver.server;
 
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -7,10 +8,13 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import com.sun.management.ThreadMXBean;
 import dev.kvserver.api.Clock;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
@@ -25,6 +29,8 @@ import dev.kvserver.server.internal.access.ServiceDefinitions;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
+import io.grpc.Context;
+import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -33,6 +39,7 @@ import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.Status;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.NettyChannelBuilder;
@@ -116,6 +123,88 @@ class InterceptedMessagesTests {
 
 	@Test
 	@Tag("integration")
+	void interceptorThatDoesNotWrapTheCallPassesARevisionOfAnySize() throws Exception {
+		assertThat(largeRevision(false, KvInterceptors.audit(), new AddingContext()).getEventsCount()).isEqualTo(60);
+	}
+
+	/** The interceptor that wraps is the control, which shows that parsing is counted. */
+	@Test
+	@Tag("integration")
+	void watchedPutAllocatesNoMoreWithAnInterceptorThatDoesNotWrapTheCall() throws Exception {
+		long plain = bytesOfAWatchedPut();
+		assertThat(bytesOfAWatchedPut(new AddingContext())).isLessThan(plain * 5 / 4);
+		assertThat(bytesOfAWatchedPut(new Replacing(false))).isGreaterThan(plain * 2);
+	}
+
+	/** gRPC's in-process server throws an exception for a message after the status. */
+	@Test
+	void interceptorClosesAWatchWithoutWrappingIt() throws Exception {
+		AddingContext interceptor = new AddingContext();
+		try (KvServer server = open(interceptor)) {
+			ManagedChannel channel = InProcessChannelBuilder.forName(NAME).build();
+			try {
+				var closed = TestCall.open(channel, WatchGrpc.getWatchMethod(),
+						create(WatchCreateRequest.newBuilder()));
+				assertThat(closed.next().getCreated()).isTrue();
+				var open = TestCall.open(channel, WatchGrpc.getWatchMethod(), create(WatchCreateRequest.newBuilder()));
+				assertThat(open.next().getCreated()).isTrue();
+				interceptor.calls.getFirst().close(Status.ABORTED, new Metadata());
+				for (int i = 0; i < 2; i++) {
+					server.store().put("a", KEY, TIMEOUT);
+					assertThat(open.next().getEventsCount()).isOne();
+				}
+			}
+			finally {
+				channel.shutdownNow();
+			}
+		}
+	}
+
+	/** Returns what the server's threads allocate for a put that has 200 watchers. */
+	private static long bytesOfAWatchedPut(ServerInterceptor... interceptors) throws Exception {
+		int watchers = 200;
+		int puts = 20;
+		try (KvServer server = open(interceptors)) {
+			ManagedChannel channel = connect(server);
+			try {
+				var watch = TestCall.open(channel, WatchGrpc.getWatchMethod(), create(WatchCreateRequest.newBuilder()));
+				for (int i = 1; i < watchers; i++) {
+					watch.send(create(WatchCreateRequest.newBuilder()));
+				}
+				for (int i = 0; i < watchers; i++) {
+					assertThat(watch.next().getCreated()).isTrue();
+				}
+				long[] bytes = new long[puts];
+				for (int put = 0; put < puts; put++) {
+					long before = allocatedByServer();
+					server.store().put("a", ByteString.copyFrom(new byte[1000]), TIMEOUT);
+					for (int i = 0; i < watchers; i++) {
+						assertThat(watch.next().getEventsCount()).isOne();
+					}
+					bytes[put] = allocatedByServer() - before;
+				}
+				// The median ignores puts during which an idle thread has ended.
+				Arrays.sort(bytes);
+				return bytes[puts / 2];
+			}
+			finally {
+				channel.shutdownNow();
+			}
+		}
+	}
+
+	private static long allocatedByServer() {
+		ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+		return Thread.getAllStackTraces()
+			.keySet()
+			.stream()
+			.filter((thread) -> thread.getName().matches("kv-(watch|extension|serve).*"))
+			.mapToLong((thread) -> threads.getThreadAllocatedBytes(thread.threadId()))
+			.sum();
+	}
+
+	@Test
+	@Tag("integration")
 	void revisionThatIsTooLargeForAMessageNeedsFragments() throws Exception {
 		assertThat(largeRevision(false, new Replacing(false)).getCancelReason()).contains("too large for one response")
 			.endsWith("replaced");
@@ -180,6 +269,22 @@ class InterceptedMessagesTests {
 		KvServer server = KvServer.open(KvServerOptions.builder().port(port).inProcessName(NAME).build());
 		server.listen(KvServerExtensions.builder().interceptors(List.of(interceptors)).build());
 		return server;
+	}
+
+	/** Wraps the listener, as an interceptor for tenants does, but not the call. */
+	private static final class AddingContext implements KvServerInterceptor {
+
+		private static final Context.Key<String> TENANT = Context.key("tenant");
+
+		private final List<ServerCall<?, ?>> calls = new CopyOnWriteArrayList<>();
+
+		@Override
+		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+				ServerCallHandler<Q, A> next) {
+			this.calls.add(call);
+			return Contexts.interceptCall(Context.current().withValue(TENANT, "acme"), call, headers, next);
+		}
+
 	}
 
 	/** Copies each response with the marshaller of its method, and changes the copy. */

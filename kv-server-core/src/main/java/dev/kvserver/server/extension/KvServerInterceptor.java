@@ -15,7 +15,9 @@ import io.grpc.ServerInterceptor;
  * interceptor sees what the application does through the embedded store.
  * <p>
  * Requests and responses are the protobuf messages that the gRPC method defines. The
- * interceptor may replace them.
+ * interceptor may replace them. It should only wrap the call or the listener if it needs
+ * the messages, since the server then has to parse each event for every watcher, and to
+ * change threads more often.
  * <p>
  * An interceptor may block, since it runs on a pool of up to 200 threads and not on the
  * server's own threads. The listener that the interceptor returns may block as well, and
@@ -32,8 +34,9 @@ public interface KvServerInterceptor extends ServerInterceptor {
 	 * server's threads serve the connections and apply the writes, so all clients wait
 	 * while an interceptor runs on one of them.
 	 * <p>
-	 * The server still uses the pool if another interceptor may block, or if there is a
-	 * {@link KvAuthenticator}. It always uses the pool for the methods LeaseRevoke and
+	 * The server still uses the pool if another interceptor or a {@link KvGuard} may
+	 * block, if there is a {@link KvAuthenticator}, and for calls that it forwards to
+	 * another instance. It also does so for the requests of LeaseRevoke and
 	 * LeaseTimeToLive.
 	 * @return {@code false} unless overridden
 	 */

@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.engine.serving;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -14,7 +15,6 @@ import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.server.extension.KvAuthenticator;
-import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.service.auth.AuthInterceptor;
 import dev.kvserver.server.internal.service.cluster.ClusterService;
@@ -22,8 +22,6 @@ import dev.kvserver.server.internal.service.coordination.ElectionService;
 import dev.kvserver.server.internal.service.coordination.LockService;
 import dev.kvserver.server.internal.service.guard.LeaseLookup;
 import dev.kvserver.server.internal.service.interceptor.ClosedCallInterceptor;
-import dev.kvserver.server.internal.service.interceptor.ExtensionThreads;
-import dev.kvserver.server.internal.service.interceptor.ResponseContext;
 import dev.kvserver.server.internal.service.kv.KvService;
 import dev.kvserver.server.internal.service.kv.RangeStreams;
 import dev.kvserver.server.internal.service.lease.LeaseService;
@@ -31,8 +29,8 @@ import dev.kvserver.server.internal.service.maintenance.MaintenanceService;
 import dev.kvserver.server.internal.service.maintenance.SnapshotStreams;
 import dev.kvserver.server.internal.service.rpc.OpenCalls;
 import dev.kvserver.server.internal.service.watch.grpc.CallWatchAuthorizer;
-import dev.kvserver.server.internal.service.watch.grpc.WatchMessages;
 import dev.kvserver.server.internal.service.watch.grpc.WatchService;
+import dev.kvserver.server.internal.shared.extension.CallStep;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.shared.options.MemoryShare;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
@@ -41,7 +39,6 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
 import io.grpc.BindableService;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -167,7 +164,8 @@ public final class Services {
 		if (!added.isEmpty() || authenticator != null) {
 			interceptors.add(auth.first());
 			interceptors.add(LeaseLookup.of(engine.lessor(), engine.barrier()));
-			interceptors.add(onThreads(added, authenticator != null, onCallerThread, engine.workers().extensions()));
+			interceptors.add(
+					new AddedInterceptors(added, engine.workers().extensions(), authenticator != null, onCallerThread));
 			interceptors.add(new ClosedCallInterceptor());
 		}
 		interceptors.add(engine.metrics().slowCalls());
@@ -177,29 +175,10 @@ public final class Services {
 		if (authenticator != null && !delaying.isEmpty()) {
 			// A delayed call resumes on a server thread, so move it back to the extension
 			// threads, where the authenticator may block.
-			interceptors.addAll(engine.workers().extensions().around(List.of()));
+			interceptors.addAll(engine.workers().extensions().around(List.of(), Set.of(CallStep.START)));
 		}
 		interceptors.add(auth);
 		return interceptors;
-	}
-
-	/** Returns the added interceptors as one, which chooses the threads for each call. */
-	private static ServerInterceptor onThreads(List<ServerInterceptor> added, boolean hasAuthenticator,
-			boolean onCallerThread, ExtensionThreads threads) {
-		List<ServerInterceptor> chain = WatchMessages.around(ResponseContext.after(added));
-		CompositeInterceptor pooled = new CompositeInterceptor(threads.around(chain));
-		if (hasAuthenticator) {
-			return pooled;
-		}
-		if (onCallerThread) {
-			// The responses of a stream could occupy the caller's thread indefinitely.
-			return new Choice(
-					(call, headers) -> LeaseLookup.isNeededBy(call)
-							|| call.getMethodDescriptor().getType() != MethodType.UNARY,
-					pooled, new CompositeInterceptor(threads.aroundResponses(chain)));
-		}
-		return added.stream().anyMatch(KvServerInterceptor::mayBlock) ? pooled
-				: new Choice((call, headers) -> LeaseLookup.isNeededBy(call), pooled, new CompositeInterceptor(chain));
 	}
 
 	private KvService kv() {

@@ -80,12 +80,12 @@ public final class LeaseLookup implements ServerInterceptor {
 	}
 
 	/**
-	 * Whether a built-in interceptor may wait for a lookup during this call. If so, the
-	 * call has to run on threads that may block. The application's guards always run on
-	 * those threads.
+	 * Whether a lookup for a request of this method may have to wait, since it is
+	 * linearizable. The request must then be checked on a thread that may block. For all
+	 * other methods, a member reads the keys from its memory.
 	 */
-	public static boolean isNeededBy(ServerCall<?, ?> call) {
-		String method = call.getMethodDescriptor().getFullMethodName();
+	public static boolean isNeededBy(MethodDescriptor<?, ?> descriptor) {
+		String method = descriptor.getFullMethodName();
 		return method.equals(LeaseGrpc.getLeaseRevokeMethod().getFullMethodName())
 				|| method.equals(LeaseGrpc.getLeaseTimeToLiveMethod().getFullMethodName());
 	}

@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.service.interceptor;
 import java.io.ByteArrayInputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -17,6 +18,7 @@ import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
 import dev.kvserver.server.internal.service.rpc.EncodedMessages;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.service.rpc.WatchThrottle;
+import dev.kvserver.server.internal.shared.extension.CallStep;
 import dev.kvserver.server.internal.support.loop.CallbackThreads;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
@@ -42,6 +44,9 @@ import org.slf4j.LoggerFactory;
  * &lt;------------ interceptors of the application &lt;-- Responses -- kv-apply
  * </pre>
  *
+ * Only the {@linkplain CallStep steps} in which something may block use the pool. The
+ * others stay on the thread that delivers them, unless an earlier task is still running.
+ * <p>
  * A task can wait or block indefinitely, so the memory of its message is counted until
  * the task is done ({@link CallMemory}).
  */
@@ -55,6 +60,8 @@ public final class ExtensionThreads implements AutoCloseable {
 	private static final int MAX_THREADS = 200;
 
 	private static final int MAX_WAITING = 10_000;
+
+	private static final Set<CallStep> ALL_STEPS = Set.of(CallStep.values());
 
 	private final CallbackThreads threads = new CallbackThreads("kv-extension", MAX_THREADS);
 
@@ -71,10 +78,12 @@ public final class ExtensionThreads implements AutoCloseable {
 	/**
 	 * Returns interceptors that run on these threads, as does everything after them.
 	 * @param interceptors in the order in which a call passes them; may be empty
+	 * @param blocking the steps that always need these threads. A {@link PooledCall} can
+	 * add further steps while it starts
 	 * @return a new list
 	 */
-	public List<ServerInterceptor> around(List<? extends ServerInterceptor> interceptors) {
-		return between(entry(), interceptors);
+	public List<ServerInterceptor> around(List<? extends ServerInterceptor> interceptors, Set<CallStep> blocking) {
+		return between(new Entry(blocking, false), interceptors);
 	}
 
 	/**
@@ -83,7 +92,7 @@ public final class ExtensionThreads implements AutoCloseable {
 	 * thread.
 	 */
 	public List<ServerInterceptor> aroundResponses(List<? extends ServerInterceptor> interceptors) {
-		return between(this::enterInline, interceptors);
+		return between(new Entry(ALL_STEPS, true), interceptors);
 	}
 
 	private static List<ServerInterceptor> between(ServerInterceptor entry,
@@ -101,32 +110,22 @@ public final class ExtensionThreads implements AutoCloseable {
 	 * sent while its method is still running.
 	 */
 	public ServerInterceptor entry() {
-		return this::enter;
+		return new Entry(ALL_STEPS, false);
 	}
 
-	private <Q, A> ServerCall.Listener<Q> enter(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-		return start(new Events<>(call, this.threads, this.threads), call, headers, next);
+	/** Returns the call of the current context, {@code null} if it needs no pool. */
+	public static @Nullable PooledCall currentCall() {
+		return EVENTS.get();
 	}
 
-	private <Q, A> ServerCall.Listener<Q> enterInline(ServerCall<Q, A> call, Metadata headers,
-			ServerCallHandler<Q, A> next) {
-		return start(new Events<>(call, Runnable::run, this.threads), call, headers, next);
-	}
-
-	private <Q, A> ServerCall.Listener<Q> start(Events<Q> events, ServerCall<Q, A> call, Metadata headers,
-			ServerCallHandler<Q, A> next) {
-		if (isOverloaded() || events.lacksMemory()) {
-			return Statuses.refuse(call, EtcdError.TOO_MANY_REQUESTS.status());
-		}
-		events.start(() -> next.startCall(call, headers));
-		return events;
-	}
-
-	/** Moves responses to these threads, unless an interceptor dropped the context. */
+	/**
+	 * Moves responses to these threads if they may block, unless an interceptor dropped
+	 * the context.
+	 */
 	private static <Q, A> ServerCall.Listener<Q> leave(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
 		Events<?> events = EVENTS.get();
-		if (events == null) {
+		if (events == null || !events.responsesBlock) {
 			return next.startCall(call, headers);
 		}
 		Responses<Q, A> responses = new Responses<>(call, events);
@@ -143,16 +142,60 @@ public final class ExtensionThreads implements AutoCloseable {
 		this.threads.close();
 	}
 
+	/**
+	 * Learns during the start of a call which of its later steps reach the application.
+	 */
+	public interface PooledCall {
+
+		/** Reports that the application sees all events of the call. */
+		void onListenerWrapped();
+
+		/** Reports that the application sees the responses of the call. */
+		void onCallWrapped();
+
+	}
+
+	/** Starts the sequence of tasks for each call. */
+	private final class Entry implements ServerInterceptor {
+
+		private final Set<CallStep> blocking;
+
+		/** Whether the thread that delivers the events may block. */
+		private final boolean onCallerThread;
+
+		Entry(Set<CallStep> blocking, boolean onCallerThread) {
+			this.blocking = blocking;
+			this.onCallerThread = onCallerThread;
+		}
+
+		@Override
+		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+				ServerCallHandler<Q, A> next) {
+			Events<Q> events = new Events<>(call, this, new SerialTasks(ExtensionThreads.this.threads));
+			if (isOverloaded() || events.lacksMemory()) {
+				return Statuses.refuse(call, EtcdError.TOO_MANY_REQUESTS.status());
+			}
+			events.start(() -> next.startCall(call, headers));
+			return events;
+		}
+
+	}
+
 	/** The tasks of one call. A failure ends the call, as it does on an event loop. */
-	private static final class Events<Q> extends ServerCall.Listener<Q> {
+	private static final class Events<Q> extends ServerCall.Listener<Q> implements PooledCall {
 
 		private final ServerCall<Q, ?> call;
 
-		private final Executor forEvents;
+		private final Entry entry;
 
-		private final Executor forResponses;
+		private final SerialTasks tasks;
 
-		private final SerialTasks tasks = new SerialTasks();
+		/** Until the call has started, it is unknown what the interceptors will wrap. */
+		private volatile boolean started;
+
+		private volatile boolean listenerBlocks;
+
+		private volatile boolean responsesBlock;
 
 		/** Whether the call has neither started nor ended. */
 		private final AtomicBoolean pending = new AtomicBoolean(true);
@@ -173,10 +216,29 @@ public final class ExtensionThreads implements AutoCloseable {
 
 		private boolean failed;
 
-		Events(ServerCall<Q, ?> call, Executor forEvents, Executor forResponses) {
+		Events(ServerCall<Q, ?> call, Entry entry, SerialTasks tasks) {
 			this.call = call;
-			this.forEvents = forEvents;
-			this.forResponses = forResponses;
+			this.entry = entry;
+			this.tasks = tasks;
+			this.responsesBlock = entry.blocking.contains(CallStep.RESPONSES);
+		}
+
+		@Override
+		public void onListenerWrapped() {
+			this.listenerBlocks = true;
+		}
+
+		@Override
+		public void onCallWrapped() {
+			this.responsesBlock = true;
+		}
+
+		private boolean eventsNeedPool() {
+			return !this.entry.onCallerThread && (!this.started || this.listenerBlocks || this.responsesBlock);
+		}
+
+		private boolean needsPool(CallStep step) {
+			return !this.entry.onCallerThread && this.entry.blocking.contains(step);
 		}
 
 		/**
@@ -192,24 +254,25 @@ public final class ExtensionThreads implements AutoCloseable {
 		}
 
 		void start(Supplier<ServerCall.Listener<Q>> start) {
-			execute(this.forEvents, () -> {
+			execute(needsPool(CallStep.START), () -> {
 				if (this.pending.getAndSet(false)) {
 					this.listener = start.get();
+					this.started = true;
 				}
 			});
 		}
 
 		/** Runs a task after the previous ones, even if one of them has failed. */
 		void enqueue(Runnable task) {
-			this.tasks.add(this.forResponses, task);
+			this.tasks.add(task, this.responsesBlock);
 		}
 
 		void respond(Runnable task) {
-			execute(this.forResponses, task);
+			execute(true, task);
 		}
 
-		private void execute(Executor executor, Runnable task) {
-			this.tasks.add(executor, this.context.wrap(() -> {
+		private void execute(boolean needsPool, Runnable task) {
+			this.tasks.add(this.context.wrap(() -> {
 				this.thread = Thread.currentThread();
 				try {
 					if (!this.failed) {
@@ -222,7 +285,7 @@ public final class ExtensionThreads implements AutoCloseable {
 				finally {
 					this.thread = null;
 				}
-			}));
+			}), needsPool);
 		}
 
 		private void fail(Throwable failure) {
@@ -244,8 +307,12 @@ public final class ExtensionThreads implements AutoCloseable {
 			}
 		}
 
-		private void deliver(Consumer<ServerCall.Listener<Q>> event) {
-			execute(this.forEvents, () -> {
+		private void deliverRequest(Consumer<ServerCall.Listener<Q>> event) {
+			deliver(needsPool(CallStep.REQUESTS) || eventsNeedPool(), event);
+		}
+
+		private void deliver(boolean needsPool, Consumer<ServerCall.Listener<Q>> event) {
+			execute(needsPool, () -> {
 				if (this.listener != null) {
 					event.accept(this.listener);
 				}
@@ -254,7 +321,7 @@ public final class ExtensionThreads implements AutoCloseable {
 
 		@Override
 		public void onMessage(Q message) {
-			deliver((next) -> next.onMessage(message));
+			deliverRequest((next) -> next.onMessage(message));
 			CallMemoryTracker port = this.tracker;
 			long bytes = (port != null) ? port.memory().messageBytes() : 0;
 			if (port != null && bytes > 0) {
@@ -270,12 +337,12 @@ public final class ExtensionThreads implements AutoCloseable {
 
 		@Override
 		public void onHalfClose() {
-			deliver(ServerCall.Listener::onHalfClose);
+			deliverRequest(ServerCall.Listener::onHalfClose);
 		}
 
 		@Override
 		public void onReady() {
-			deliver(ServerCall.Listener::onReady);
+			deliver(eventsNeedPool(), ServerCall.Listener::onReady);
 		}
 
 		@Override
@@ -296,7 +363,7 @@ public final class ExtensionThreads implements AutoCloseable {
 			}
 			RequestMemory retained = (this.tracker != null) ? this.tracker.memory().retain(this.streamBytes.get())
 					: null;
-			execute(this.forEvents, () -> end(event));
+			execute(eventsNeedPool(), () -> end(event));
 			if (retained != null) {
 				enqueue(retained::release);
 			}

@@ -1,67 +1,46 @@
 package dev.kvserver.server.internal.service.interceptor;
 
-import java.util.ArrayList;
-import java.util.List;
-
-import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 
 /**
  * Passes responses to the application's interceptors in the gRPC context that those
  * interceptors have built for the call. A service that responds on the thread of the
  * request does the same, but etcd's services also respond later, from other threads.
+ *
+ * @param <Q> the request
+ * @param <A> the response
  */
-public final class ResponseContext {
+public final class ResponseContext<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
-	private ResponseContext() {
+	private final Context context = Context.current();
+
+	/** Must be called in the context that the last interceptor has passed on. */
+	public ResponseContext(ServerCall<Q, A> call) {
+		super(call);
 	}
 
-	/**
-	 * Returns the interceptors, followed by one that restores their context. Adds nothing
-	 * if only built-in interceptors see the responses.
-	 * @param interceptors in the order in which a call passes them
-	 */
-	public static List<ServerInterceptor> after(List<ServerInterceptor> interceptors) {
-		if (interceptors.stream().noneMatch(KvBuiltInInterceptor::readsResponses)) {
-			return interceptors;
-		}
-		List<ServerInterceptor> all = new ArrayList<>(interceptors);
-		all.add(ResponseContext::capture);
-		return all;
+	@Override
+	public void request(int count) {
+		this.context.run(() -> super.request(count));
 	}
 
-	private static <Q, A> ServerCall.Listener<Q> capture(ServerCall<Q, A> call, Metadata headers,
-			ServerCallHandler<Q, A> next) {
-		Context context = Context.current();
-		return next.startCall(new SimpleForwardingServerCall<>(call) {
+	@Override
+	public void sendHeaders(Metadata headers) {
+		this.context.run(() -> super.sendHeaders(headers));
+	}
 
-			@Override
-			public void request(int count) {
-				context.run(() -> super.request(count));
-			}
+	@Override
+	public void sendMessage(A message) {
+		this.context.run(() -> super.sendMessage(message));
+	}
 
-			@Override
-			public void sendHeaders(Metadata sent) {
-				context.run(() -> super.sendHeaders(sent));
-			}
-
-			@Override
-			public void sendMessage(A message) {
-				context.run(() -> super.sendMessage(message));
-			}
-
-			@Override
-			public void close(Status status, Metadata trailers) {
-				context.run(() -> super.close(status, trailers));
-			}
-
-		}, headers);
+	@Override
+	public void close(Status status, Metadata trailers) {
+		this.context.run(() -> super.close(status, trailers));
 	}
 
 }

@@ -10,34 +10,34 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the tasks of one call in their order, one at a time. Unlike with Guava's
- * sequential executor, each task names an executor, and waiting tasks can be dropped.
- * Thread-safe.
+ * sequential executor, only tasks that may block need a thread of the pool, and waiting
+ * tasks can be dropped. Thread-safe.
  */
 final class SerialTasks {
 
 	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(SerialTasks.class));
 
-	private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+	private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
 
 	/** Whether a thread is running the tasks, or an executor was asked to. */
 	private final AtomicBoolean scheduled = new AtomicBoolean();
 
+	private final Executor pool;
+
+	/** Creates an instance for a pool that never rejects a task. */
+	SerialTasks(Executor pool) {
+		this.pool = pool;
+	}
+
 	/**
 	 * Adds a task. If earlier tasks are still pending, the thread that runs them also
-	 * runs this task.
-	 * @param executor runs the task if no earlier task is pending; must not reject it
+	 * runs this task, or passes it to the pool.
+	 * @param needsPool {@code false} if the task may run on the current thread
 	 */
-	void add(Executor executor, Runnable task) {
-		this.tasks.add(task);
+	void add(Runnable task, boolean needsPool) {
+		this.tasks.add(new Task(task, needsPool));
 		if (this.scheduled.compareAndSet(false, true)) {
-			try {
-				executor.execute(this::runAll);
-			}
-			catch (OutOfMemoryError ex) {
-				// The next task tries again.
-				this.scheduled.set(false);
-				throw ex;
-			}
+			runHere();
 		}
 	}
 
@@ -46,30 +46,66 @@ final class SerialTasks {
 		this.tasks.clear();
 	}
 
-	private void runAll() {
+	/** Runs the tasks on the current thread, up to the first one that needs the pool. */
+	private void runHere() {
+		do {
+			for (Task task = this.tasks.peek(); task != null; task = this.tasks.peek()) {
+				if (task.needsPool()) {
+					moveToPool();
+					return;
+				}
+				if (this.tasks.remove(task)) {
+					run(task);
+				}
+			}
+		}
+		while (retakeTurn());
+	}
+
+	private void moveToPool() {
+		try {
+			this.pool.execute(this::runInPool);
+		}
+		catch (OutOfMemoryError ex) {
+			// The next task tries again.
+			this.scheduled.set(false);
+			throw ex;
+		}
+	}
+
+	private void runInPool() {
 		boolean interrupted = false;
 		do {
-			for (Runnable task = this.tasks.poll(); task != null; task = this.tasks.poll()) {
+			for (Task task = this.tasks.poll(); task != null; task = this.tasks.poll()) {
 				// Clear the interrupt flag, so that one task's interrupt does not affect
 				// the next task.
 				interrupted |= Thread.interrupted();
 				run(task);
 			}
-			this.scheduled.set(false);
 		}
-		while (!this.tasks.isEmpty() && this.scheduled.compareAndSet(false, true));
+		while (retakeTurn());
 		if (interrupted) {
 			Thread.currentThread().interrupt();
 		}
 	}
 
-	private static void run(Runnable task) {
+	/** Gives up the turn, and takes it again if a task has arrived in the meantime. */
+	private boolean retakeTurn() {
+		this.scheduled.set(false);
+		return !this.tasks.isEmpty() && this.scheduled.compareAndSet(false, true);
+	}
+
+	private static void run(Task task) {
 		try {
-			task.run();
+			task.action().run();
 		}
 		catch (Throwable ex) {
 			FAILURES.report("A task of a call has failed", ex);
 		}
+	}
+
+	private record Task(Runnable action, boolean needsPool) {
+
 	}
 
 }

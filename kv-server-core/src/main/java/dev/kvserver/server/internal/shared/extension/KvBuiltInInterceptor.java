@@ -1,11 +1,13 @@
 package dev.kvserver.server.internal.shared.extension;
 
+import dev.kvserver.server.extension.KvServerInterceptor;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptor;
 
 /**
- * A built-in interceptor that passes on watch responses without reading them. If all
- * interceptors in a chain are built-in, the responses stay in the encoded form that their
- * watchers share. Any other interceptor receives protobuf messages.
+ * A built-in interceptor that passes on watch responses without reading them, so that
+ * they stay in the encoded form that their watchers share. Any other interceptor receives
+ * protobuf messages if it wraps the call.
  */
 public interface KvBuiltInInterceptor extends ServerInterceptor {
 
@@ -16,6 +18,24 @@ public interface KvBuiltInInterceptor extends ServerInterceptor {
 	 */
 	default boolean needsMessages() {
 		return false;
+	}
+
+	/**
+	 * Whether this interceptor may block in a step of a method's calls.
+	 * @return the same for all steps and methods unless overridden
+	 */
+	default boolean mayBlockIn(CallStep step, MethodDescriptor<?, ?> method) {
+		return KvServerInterceptor.mayBlock(this);
+	}
+
+	/**
+	 * Whether an interceptor of any type needs the pool for a step of all calls to a
+	 * method. For an interceptor of the application, that only concerns the start. Its
+	 * other steps depend on what it wraps in each call.
+	 */
+	static boolean mayBlock(ServerInterceptor interceptor, CallStep step, MethodDescriptor<?, ?> method) {
+		return (interceptor instanceof KvBuiltInInterceptor own) ? own.mayBlockIn(step, method)
+				: step == CallStep.START && KvServerInterceptor.mayBlock(interceptor);
 	}
 
 	/**

@@ -5,8 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
@@ -14,13 +12,10 @@ import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.internal.service.rpc.CallMemory;
 import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
 import dev.kvserver.server.internal.service.rpc.EncodedMessages;
-import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import io.grpc.Attributes;
-import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
@@ -28,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Presents watch calls to the application with the message types that the protocol
  * declares. Watch is the only method whose responses are already encoded when they leave
- * the service. The responses are therefore parsed for the application's interceptors, and
- * encoded again afterwards: <pre>
+ * the service. If an interceptor of the application wraps the call, the responses are
+ * therefore parsed for it, and encoded again afterwards: <pre>
  * transport &lt;- bytes - EncodingCall &lt;- interceptors &lt;- ParsingCall &lt;- bytes - service
  * </pre>
  *
- * A parsed message must be in memory as a whole. An intercepted call therefore does not
+ * A parsed message must be in memory as a whole. A wrapped call therefore does not
  * support {@link ResponseParts parts}, and a watcher is cancelled if a revision would
  * have to be sent in parts.
  */
@@ -43,22 +38,6 @@ public final class WatchMessages {
 	private static final long EVENT_BYTES = 300;
 
 	private WatchMessages() {
-	}
-
-	/**
-	 * Returns the interceptor chain. If any interceptor needs parsed messages, the chain
-	 * is wrapped in two interceptors that parse and re-encode the responses.
-	 * @param interceptors the interceptors, in the order in which they are invoked
-	 */
-	public static List<ServerInterceptor> around(List<ServerInterceptor> interceptors) {
-		if (interceptors.stream().noneMatch(KvBuiltInInterceptor::readsResponses)) {
-			return interceptors;
-		}
-		List<ServerInterceptor> all = new ArrayList<>();
-		all.add(WatchMessages::enter);
-		all.addAll(interceptors);
-		all.add(WatchMessages::leave);
-		return all;
 	}
 
 	/**
@@ -77,18 +56,19 @@ public final class WatchMessages {
 			.build();
 	}
 
-	@SuppressWarnings("unchecked") // leave restores the type that the service expects
-	private static <Q, A> ServerCall.Listener<Q> enter(ServerCall<Q, A> call, Metadata headers,
-			ServerCallHandler<Q, A> next) {
-		return next.startCall(isWatch(call)
-				? (ServerCall<Q, A>) new EncodingCall((ServerCall<WatchRequest, InputStream>) call) : call, headers);
+	/**
+	 * Returns a watch call that takes protobuf messages, and any other call unchanged.
+	 */
+	@SuppressWarnings("unchecked") // the result is not passed to the service
+	public static <Q, A> ServerCall<Q, A> encoding(ServerCall<Q, A> call) {
+		return isWatch(call) ? (ServerCall<Q, A>) new EncodingCall((ServerCall<WatchRequest, InputStream>) call) : call;
 	}
 
-	@SuppressWarnings("unchecked") // enter has changed the type of the responses
-	private static <Q, A> ServerCall.Listener<Q> leave(ServerCall<Q, A> call, Metadata headers,
-			ServerCallHandler<Q, A> next) {
-		return next.startCall(isWatch(call)
-				? (ServerCall<Q, A>) new ParsingCall((ServerCall<WatchRequest, WatchResponse>) call) : call, headers);
+	/** Reverses {@link #encoding}, so that the call can be passed to the service. */
+	@SuppressWarnings("unchecked") // encoding has changed the type of the responses
+	public static <Q, A> ServerCall<Q, A> parsing(ServerCall<Q, A> call) {
+		return isWatch(call) ? (ServerCall<Q, A>) new ParsingCall((ServerCall<WatchRequest, WatchResponse>) call)
+				: call;
 	}
 
 	private static boolean isWatch(ServerCall<?, ?> call) {

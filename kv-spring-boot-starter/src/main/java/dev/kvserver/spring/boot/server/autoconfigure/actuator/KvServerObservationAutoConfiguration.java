@@ -11,7 +11,6 @@ import io.micrometer.core.instrument.binder.grpc.GrpcServerObservationContext;
 import io.micrometer.observation.ObservationPredicate;
 import io.micrometer.observation.ObservationRegistry;
 
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -41,18 +40,15 @@ public final class KvServerObservationAutoConfiguration {
 	}
 
 	/**
-	 * Lets the application's gRPC server observe calls to etcd's services only if the
-	 * client port observes such calls too. By default, the client port does so if the
-	 * application uses tracing. The KV server's own meters count these calls in either
-	 * case.
+	 * Keeps Spring's gRPC server from observing calls to etcd's services, since the KV
+	 * server observes them in the same way as on the client port.
 	 */
 	@Bean
 	@ConditionalOnKvProperty(name = EtcdServices.EXPOSE)
 	@ConditionalOnClass(name = "io.micrometer.core.instrument.binder.grpc.GrpcServerObservationContext")
 	@ConditionalOnMissingBean(name = BuiltInInterceptors.OBSERVATION_PREDICATE_BEAN)
-	ObservationPredicate kvGrpcObservationPredicate(BeanFactory beans) {
-		boolean observed = beans.containsBean(BuiltInInterceptors.OBSERVATION_BEAN);
-		return (name, context) -> observed || !(context instanceof GrpcServerObservationContext call
+	ObservationPredicate kvGrpcObservationPredicate() {
+		return (name, context) -> !(context instanceof GrpcServerObservationContext call
 				&& EtcdServices.includes(call.getServiceName()));
 	}
 

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import dev.kvserver.spring.boot.server.properties.InterceptorProperties;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -61,8 +62,10 @@ public final class EtcdServiceConfigurer extends DefaultGrpcServiceConfigurer {
 			this.nonBlocking.add(service.getServiceDescriptor().getName());
 			return service;
 		}
-		return super.configure(new GrpcServiceSpec(etcd::bindWithoutGlobalOnes, spec.serviceInfo()),
+		ServerServiceDefinition intercepted = super.configure(
+				new GrpcServiceSpec(etcd::bindWithoutGlobalOnes, spec.serviceInfo()),
 				(factory != null) ? new ProtectingFactory(factory, chain) : null);
+		return ServerInterceptors.interceptForward(intercepted, chain.beforeGlobalOnes());
 	}
 
 	/** Returns the names of the services whose calls may stay on Netty's event loop. */

@@ -73,7 +73,7 @@ public final class EtcdServices extends PhasedLifecycle implements KvGrpcService
 		this.connectionChecks = protection.connectionChecks();
 		this.withWholeChain = SingletonSupplier.of(() -> create(chain.get().interceptors(), false));
 		this.withoutGlobalOnes = SingletonSupplier
-			.of(() -> create(chain.get().withoutGlobalOnes(), chain.get().suitsThreadsOfSpring()));
+			.of(() -> create(chain.get().behindGlobalOnes(), chain.get().suitsThreadsOfSpring()));
 		this.context = context;
 	}
 

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
+import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
@@ -31,9 +32,10 @@ import static java.util.Objects.requireNonNull;
 /**
  * Converts the application's exceptions into statuses, using its
  * {@link GrpcExceptionHandler} beans and {@code @GrpcAdvice}. etcd's services report
- * their errors as statuses without a cause, so those errors never reach a handler.
+ * their errors as statuses without a cause, so those errors never reach a handler. A
+ * handler runs on the thread on which the exception was thrown.
  */
-final class ExceptionHandling implements KvBuiltInInterceptor {
+final class ExceptionHandling implements KvServerInterceptor, KvBuiltInInterceptor {
 
 	private static final Log logger = LogFactory.getLog(ExceptionHandling.class);
 
@@ -77,6 +79,11 @@ final class ExceptionHandling implements KvBuiltInInterceptor {
 	@Override
 	public boolean needsMessages() {
 		return this.handlers.getClass() != GrpcExceptionHandlerInterceptor.class;
+	}
+
+	@Override
+	public boolean isNonBlocking() {
+		return !needsMessages();
 	}
 
 	@Override

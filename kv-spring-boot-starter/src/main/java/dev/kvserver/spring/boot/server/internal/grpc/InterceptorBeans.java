@@ -23,7 +23,6 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.grpc.server.GlobalServerInterceptor;
-import org.springframework.grpc.server.exception.GrpcExceptionHandler;
 import org.springframework.grpc.server.exception.GrpcExceptionHandlerInterceptor;
 import org.springframework.util.Assert;
 
@@ -160,15 +159,17 @@ public final class InterceptorBeans implements SmartInitializingSingleton {
 	 */
 	boolean addsNothingToChain(ServerInterceptor bean) {
 		if (GrpcLibraries.isSpringsObservation(bean)) {
-			return !this.context.containsBean(BuiltInInterceptors.OBSERVATION_BEAN)
-					&& new DeclaredBeans(factory()).isFromLibrary(BuiltInInterceptors.OBSERVATION_PREDICATE_BEAN);
+			return springLeavesEtcdUnobserved();
 		}
-		if (bean.getClass() == GrpcExceptionHandlerInterceptor.class) {
-			// Only the application's interceptors throw exceptions for its handlers.
-			return ofApplication().isEmpty() || BeanFactoryUtils.beanNamesForTypeIncludingAncestors(this.context,
-					GrpcExceptionHandler.class).length == 0;
-		}
-		return isLoginLimit(bean);
+		return bean.getClass() == GrpcExceptionHandlerInterceptor.class || isLoginLimit(bean);
+	}
+
+	/**
+	 * Whether Spring's observation ignores etcd's calls, as it does unless the
+	 * application has replaced the predicate.
+	 */
+	boolean springLeavesEtcdUnobserved() {
+		return new DeclaredBeans(factory()).isFromLibrary(BuiltInInterceptors.OBSERVATION_PREDICATE_BEAN);
 	}
 
 	boolean isLoginLimit(ServerInterceptor bean) {

@@ -8,7 +8,6 @@ import java.util.stream.Stream;
 
 import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.extension.KvServerInterceptor;
-import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
 import dev.kvserver.server.internal.shared.extension.KvLoginLimit;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +35,9 @@ import org.jspecify.annotations.Nullable;
  * {@code KvGrpcServices} use the {@linkplain #interceptors() whole chain}. The server of
  * {@code net.devh} {@linkplain #interceptors(List) adds its own interceptors} to the
  * second group. Spring's server uses the whole chain too, unless it has interceptors of
- * the application ({@link EtcdServiceConfigurer}). It then applies the global
- * interceptors first, starting with the login limit, and then the chain
- * {@linkplain #withoutGlobalOnes() without the global interceptors}. Immutable.
+ * the application ({@link EtcdServiceConfigurer}). It then applies the
+ * {@linkplain #beforeGlobalOnes() observation}, the global interceptors, starting with
+ * the login limit, and the {@linkplain #behindGlobalOnes() rest of the chain}. Immutable.
  */
 public final class InterceptorChain {
 
@@ -95,9 +94,23 @@ public final class InterceptorChain {
 		return assemble(unobserved.values(), notGlobal(), this.beans.global(), true);
 	}
 
+	/**
+	 * Returns the observation of etcd's calls on Spring's server, where it takes the
+	 * place of Spring's own. It thus also sees the calls that global interceptors reject.
+	 */
+	List<ServerInterceptor> beforeGlobalOnes() {
+		return (this.beans.springObserves() && this.beans.springLeavesEtcdUnobserved())
+				? List.copyOf(this.beans.builtIn("observation").values()) : List.of();
+	}
+
+	/** Returns the chain that follows the global interceptors on Spring's server. */
+	List<ServerInterceptor> behindGlobalOnes() {
+		return concat(List.of(new OutsideInterceptors()), withoutGlobalOnes()).toList();
+	}
+
 	private List<ServerInterceptor> assemble(Collection<ServerInterceptor> first, List<ServerInterceptor> second,
 			List<ServerInterceptor> global, boolean alwaysHandleExceptions) {
-		List<ServerInterceptor> chain = new ArrayList<>(second.stream().map(InterceptorChain::markUnread).toList());
+		List<ServerInterceptor> chain = new ArrayList<>(second.stream().map(SpringSecurityInterceptor::mark).toList());
 		if (this.logins != null) {
 			chain.add(0, this.logins.before());
 			chain.add(this.beans.hasOwnAuthenticator() ? this.logins.afterAuthenticator() : this.logins.after());
@@ -110,23 +123,13 @@ public final class InterceptorChain {
 		if (closed != null) {
 			chain.add(0, closed);
 		}
-		// Only add the exception handling if necessary: handlers may block, so they would
-		// force an otherwise non-blocking chain off the event loop.
-		if (GrpcLibraries.SPRING_GRPC
-				&& (alwaysHandleExceptions || chain.stream().anyMatch(KvServerInterceptor::mayBlock))) {
+		// Only the application's code throws exceptions for the handlers.
+		if (GrpcLibraries.SPRING_GRPC && (alwaysHandleExceptions || !second.isEmpty()
+				|| this.limits.containsKey("guard") || chain.stream().anyMatch(KvServerInterceptor::mayBlock))) {
 			chain.add(0, this.beans.exceptionHandling());
 			chain.add(new ResponseFailures());
 		}
 		return concat(first, chain).toList();
-	}
-
-	/**
-	 * Marks Spring Security's interceptor as built-in. That interceptor does not read
-	 * responses, so watchers can keep sharing one encoded response.
-	 */
-	private static ServerInterceptor markUnread(ServerInterceptor bean) {
-		return bean.getClass().getName().equals(GrpcLibraries.SECURITY_INTERCEPTOR)
-				? (KvBuiltInInterceptor) bean::interceptCall : bean;
 	}
 
 	private List<ServerInterceptor> notGlobal() {

@@ -1,6 +1,6 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
-import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
+import dev.kvserver.server.internal.shared.extension.NonBlockingInterceptor;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -14,7 +14,7 @@ import io.grpc.Status;
  * those exceptions. It closes the call with a status whose cause is the exception, and
  * the handlers then see that cause.
  */
-final class ResponseFailures implements KvBuiltInInterceptor {
+final class ResponseFailures implements NonBlockingInterceptor {
 
 	@Override
 	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,

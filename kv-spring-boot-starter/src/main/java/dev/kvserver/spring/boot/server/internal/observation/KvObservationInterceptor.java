@@ -5,8 +5,7 @@ import java.util.Set;
 
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
-import dev.kvserver.server.extension.KvServerInterceptor;
-import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
+import dev.kvserver.server.internal.shared.extension.NonBlockingInterceptor;
 import dev.kvserver.spring.boot.server.observation.DefaultKvServerObservationConvention;
 import dev.kvserver.spring.boot.server.observation.KvServerObservationContext;
 import dev.kvserver.spring.boot.server.observation.KvServerObservationConvention;
@@ -25,10 +24,11 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 /**
  * Creates an observation for each call. A write gets a second observation, which measures
  * how long the write waits for its log entry to become durable. Does nothing if there is
- * no observation handler.
+ * no observation handler. As in WebFlux, the handlers run on the server's own threads,
+ * and must not block.
  */
 public final class KvObservationInterceptor
-		implements KvServerInterceptor, KvBuiltInInterceptor, SmartInitializingSingleton, AopInfrastructureBean {
+		implements NonBlockingInterceptor, SmartInitializingSingleton, AopInfrastructureBean {
 
 	private static final KvServerObservationConvention DEFAULT = new DefaultKvServerObservationConvention();
 

@@ -9,6 +9,8 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.spring.boot.internal.support.ObservationKey;
@@ -19,6 +21,8 @@ import dev.kvserver.spring.boot.server.observation.KvServerObservationContext;
  * still being processed.
  */
 final class ObservedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+
+	private static final Log logger = LogFactory.getLog(ObservedCall.class);
 
 	private final Observation observation;
 
@@ -39,6 +43,9 @@ final class ObservedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
 	/** Guarded by the lock. */
 	private @Nullable Observation wait;
+
+	/** The thread that has passed the request to the service. */
+	private volatile @Nullable Thread requestThread;
 
 	ObservedCall(ServerCall<Q, A> call, Observation observation, KvServerObservationContext context,
 			ObservationRegistry waits) {
@@ -71,13 +78,29 @@ final class ObservedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 		if (this.stopped.compareAndSet(false, true)) {
 			this.context.setStatus(status);
 			if (status.getCause() != null) {
-				this.observation.error(status.getCause());
+				stop(this.observation, status.getCause());
 			}
-			else if (!status.isOk() && status.getCode() != Status.Code.CANCELLED) {
+			else {
 				// CANCELLED is not an error, since clients end watches that way.
-				this.observation.error(status.asRuntimeException());
+				boolean failed = !status.isOk() && status.getCode() != Status.Code.CANCELLED;
+				stop(this.observation, failed ? status.asRuntimeException() : null);
 			}
-			this.observation.stop();
+		}
+	}
+
+	/**
+	 * Logs the exception of a handler, since the current thread may be the one that
+	 * applies all writes or sends all events.
+	 */
+	private static void stop(Observation observation, @Nullable Throwable error) {
+		try {
+			if (error != null) {
+				observation.error(error);
+			}
+			observation.stop();
+		}
+		catch (RuntimeException ex) {
+			logger.error("An observation handler has failed", ex);
 		}
 	}
 
@@ -87,7 +110,7 @@ final class ObservedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 			return;
 		}
 		synchronized (this.lock) {
-			if (!this.responded) {
+			if (!this.responded && this.wait == null) {
 				this.wait = Observation.createNotStarted("kv.server.log.wait", this.waits)
 					.parentObservation(this.observation)
 					.lowCardinalityKeyValue(
@@ -102,9 +125,14 @@ final class ObservedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 			return;
 		}
 		synchronized (this.lock) {
+			if (this.requestThread != null && !Thread.currentThread().equals(this.requestThread)) {
+				// The log can respond before the thread of the request has begun the
+				// wait.
+				beginWait();
+			}
 			this.responded = true;
 			if (this.wait != null) {
-				this.wait.stop();
+				stop(this.wait, null);
 				this.wait = null;
 			}
 		}
@@ -136,6 +164,7 @@ final class ObservedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
 			@Override
 			public void onHalfClose() {
+				ObservedCall.this.requestThread = Thread.currentThread();
 				observed(() -> {
 					super.onHalfClose();
 					beginWait();

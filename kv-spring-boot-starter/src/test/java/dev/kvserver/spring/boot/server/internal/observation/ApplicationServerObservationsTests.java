@@ -10,8 +10,14 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
 import dev.kvserver.spring.boot.server.autoconfigure.KvApplicationGrpcServerAutoConfiguration;
+import dev.kvserver.spring.boot.server.observation.KvServerObservationContext;
 import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyChannelBuilder;
@@ -31,10 +37,12 @@ import org.springframework.boot.grpc.server.autoconfigure.GrpcServerAutoConfigur
 import org.springframework.boot.grpc.server.autoconfigure.GrpcServerObservationAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.grpc.server.GlobalServerInterceptor;
 import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static org.assertj.core.api.Assertions.tuple;
 
 /** Which calls Spring Boot's gRPC server observes. */
@@ -57,10 +65,36 @@ class ApplicationServerObservationsTests {
 					HealthGrpc.newBlockingStub(channel).check(HealthCheckRequest.getDefaultInstance());
 				}
 				assertThat(context.getBean(ObservedMethods.class).names)
-					.isEqualTo(requested ? List.of("Range", "Check") : List.of("Check"));
+					.isEqualTo(requested ? List.of("kv.server.calls", "grpc.server") : List.of("grpc.server"));
 				assertThat(requireNonNull(
 						ServerInternals.of(context.getBean(KvServer.class)).metric("grpc_server_started_total"))
 					.samples()).anyMatch((sample) -> sample.labels().contains("Range") && sample.value() == 1);
+			});
+	}
+
+	@Test
+	void callThatAGlobalInterceptorRejectsIsObservedOnce() {
+		exposed(Traces.UNTRACED.withPropertyValues("kv.server.interceptors.observation=true"))
+			.withBean(ObservedMethods.class)
+			.withBean(Rejecting.class)
+			.run((context) -> {
+				try (GrpcClient client = new GrpcClient(port(context))) {
+					assertThatRuntimeException().isThrownBy(() -> client.get("a"))
+						.withMessageContaining("PERMISSION_DENIED");
+				}
+				assertThat(context.getBean(ObservedMethods.class).names).containsExactly("kv.server.calls");
+			});
+	}
+
+	@Test
+	void handlerThatThrowsDoesNotFailTheCall() {
+		exposed(Traces.UNTRACED.withPropertyValues("kv.server.interceptors.observation=true"))
+			.withBean(FailingHandler.class)
+			.run((context) -> {
+				try (GrpcClient client = new GrpcClient(port(context))) {
+					client.put("a", "1");
+					assertThat(client.get("a")).isEqualTo("1");
+				}
 			});
 	}
 
@@ -89,19 +123,41 @@ class ApplicationServerObservationsTests {
 		return context.getBean(GrpcServerLifecycle.class).getPort();
 	}
 
-	/** Records the methods of the observed calls. */
-	static final class ObservedMethods implements ObservationHandler<GrpcServerObservationContext> {
+	/** Records the names of the observations of calls. */
+	static class ObservedMethods implements ObservationHandler<Observation.Context> {
 
 		private final List<@Nullable String> names = new CopyOnWriteArrayList<>();
 
 		@Override
 		public boolean supportsContext(Observation.Context context) {
-			return context instanceof GrpcServerObservationContext;
+			return context instanceof GrpcServerObservationContext || context instanceof KvServerObservationContext;
 		}
 
 		@Override
-		public void onStart(GrpcServerObservationContext context) {
-			this.names.add(context.getMethodName());
+		public void onStart(Observation.Context context) {
+			this.names.add(context.getName());
+		}
+
+	}
+
+	static final class FailingHandler extends ObservedMethods {
+
+		@Override
+		public void onStop(Observation.Context context) {
+			throw new IllegalStateException("thrown by the test");
+		}
+
+	}
+
+	@GlobalServerInterceptor
+	static final class Rejecting implements ServerInterceptor {
+
+		@Override
+		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+				ServerCallHandler<Q, A> next) {
+			call.close(Status.PERMISSION_DENIED, new Metadata());
+			return new ServerCall.Listener<>() {
+			};
 		}
 
 	}

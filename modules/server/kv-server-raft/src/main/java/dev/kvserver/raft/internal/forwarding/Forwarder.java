@@ -19,6 +19,7 @@ import dev.kvserver.proto.replicapb.LeaseKeysRequest;
 import dev.kvserver.raft.internal.autopilot.Autopilot;
 import dev.kvserver.raft.internal.autopilot.MemberRouter;
 import dev.kvserver.server.extension.KvAuthenticator;
+import dev.kvserver.server.internal.engine.serving.AddedInterceptors;
 import dev.kvserver.server.internal.engine.serving.CompositeInterceptor;
 import dev.kvserver.server.internal.engine.serving.FailureInterceptor;
 import dev.kvserver.server.internal.engine.serving.MemberCall;
@@ -26,13 +27,11 @@ import dev.kvserver.server.internal.service.cluster.LeaderInterceptor;
 import dev.kvserver.server.internal.service.guard.LeaseLookup;
 import dev.kvserver.server.internal.service.interceptor.ClosedCallInterceptor;
 import dev.kvserver.server.internal.service.interceptor.ExtensionThreads;
-import dev.kvserver.server.internal.service.interceptor.ResponseContext;
 import dev.kvserver.server.internal.service.interceptor.SlowCallLogger;
 import dev.kvserver.server.internal.service.lease.RevocationCondition;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.service.watch.grpc.JetcdWatches;
 import dev.kvserver.server.internal.service.watch.grpc.ResponseParts;
-import dev.kvserver.server.internal.service.watch.grpc.WatchMessages;
 import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
@@ -131,7 +130,7 @@ public final class Forwarder implements AutoCloseable {
 		if (!all.isEmpty() || this.hasAuthenticator) {
 			interceptors.add(this.auth.first());
 			interceptors.add(new LeaseLookup(this::leaseKeys));
-			interceptors.addAll(this.threads.around(WatchMessages.around(ResponseContext.after(all))));
+			interceptors.add(AddedInterceptors.forwarding(all, this.threads));
 			interceptors.add(new ClosedCallInterceptor());
 		}
 		interceptors.add(this.slowCalls);
