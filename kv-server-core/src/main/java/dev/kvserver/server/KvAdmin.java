@@ -3,6 +3,7 @@ package dev.kvserver.server;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 
 import dev.kvserver.api.EtcdError;
@@ -28,17 +29,24 @@ import dev.kvserver.proto.inspectpb.BackUpRequest;
 import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.server.internal.engine.serving.AdminCalls;
 import dev.kvserver.server.internal.engine.serving.MemberCall;
+import dev.kvserver.server.internal.engine.serving.UserAdministration;
 import dev.kvserver.server.internal.shared.report.Reports;
+import dev.kvserver.server.options.AuthOptions;
+import dev.kvserver.server.options.DeclaredRole;
+import dev.kvserver.server.options.DeclaredUser;
 import dev.kvserver.server.report.KvMember;
+import dev.kvserver.server.report.KvUser;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Administers the cluster from code, as operators do with {@code etcdctl}. Operations
- * work on any instance of a cluster and on a single server, need no open port and no
- * login, and bypass interceptors. All operations except {@link #members()} are logged.
+ * Administers the cluster and its users from code, as operators do with {@code etcdctl}.
+ * Operations work on any instance of a cluster and on a single server, need no open port
+ * and no login, and bypass interceptors. All operations except {@link #members()} and
+ * {@link #users()} are logged.
  * <p>
  * A member is identified by its name or by its id in hexadecimal. In a cluster that does
  * not use the autopilot, only the leader can transfer the leadership or make a backup,
@@ -60,8 +68,11 @@ public final class KvAdmin {
 
 	private final AdminCalls calls;
 
-	KvAdmin(AdminCalls calls) {
+	private final UserAdministration users;
+
+	KvAdmin(AdminCalls calls, AuthOptions auth) {
 		this.calls = calls;
+		this.users = new UserAdministration(calls, TIMEOUT, auth);
 	}
 
 	/**
@@ -199,6 +210,69 @@ public final class KvAdmin {
 		return logged("back up",
 				() -> call(leaderId(), InspectGrpc.getBackUpMethod(), BackUpRequest.getDefaultInstance(), LONG_TIMEOUT)
 					.getArchivedRevision());
+	}
+
+	/**
+	 * Adds or changes a user who can read and write the keys with the given prefixes. See
+	 * {@link #putUser(String, String, Set, Set)} for the details.
+	 * @param name the name with which the user logs in
+	 * @param password the password, or {@code null} for none
+	 * @param prefixes at least one prefix, such as {@code tenants/acme/}
+	 */
+	public void putUser(String name, @Nullable String password, String... prefixes) {
+		Set<String> both = Set.copyOf(List.of(prefixes));
+		putUser(name, password, both, both);
+	}
+
+	/**
+	 * Adds a user, or changes an existing one so that it has this password and exactly
+	 * these permissions. The permissions are stored in a role named {@code user:<name>},
+	 * and the user loses any other role. They only restrict anybody while authentication
+	 * is enabled.
+	 * <p>
+	 * The method only changes what differs, so repeating it does not disturb the user's
+	 * clients. A new password ends the tokens of earlier logins. The change is not
+	 * atomic: if it fails, or overlaps with a different change of the same user, call it
+	 * again.
+	 * @param name the name with which the user logs in, of 1 to 1,000 characters
+	 * @param password the password, of 1 to 72 bytes in UTF-8; {@code null} for a user
+	 * who cannot log in, and is identified by a certificate or an authenticator
+	 * @param read the prefixes of the keys that the user can read and watch. A prefix has
+	 * no wildcards, but {@code *} alone stands for all keys
+	 * @param write the prefixes of the keys that the user can put and delete. Only one of
+	 * the two sets may be empty
+	 * @throws IllegalArgumentException if the name, the password or a prefix is invalid
+	 * @throws EtcdException {@link EtcdError#INVALID_AUTH_MGMT} for {@code root}, and for
+	 * a declared user, since the next start would undo the change
+	 */
+	public void putUser(String name, @Nullable String password, Set<String> read, Set<String> write) {
+		DeclaredUser login = new DeclaredUser(password, null, Set.of());
+		DeclaredRole permissions = new DeclaredRole(read, write);
+		logged("put the user " + name, () -> {
+			this.users.put(name, login.password(), permissions);
+			return name;
+		});
+	}
+
+	/**
+	 * Lists all users, including {@code root} and the declared ones.
+	 * @return the users in the order of their names
+	 */
+	public List<KvUser> users() {
+		return this.users.list();
+	}
+
+	/**
+	 * Deletes a user, and the role that {@link #putUser} has created for it. The user's
+	 * calls and lease renewals are rejected from now on, and its watchers are cancelled
+	 * ten seconds later. Its keys stay, unless they have a lease.
+	 * @param name the name of the user
+	 * @return {@code false} if there was no such user
+	 * @throws EtcdException {@link EtcdError#INVALID_AUTH_MGMT} for {@code root}, and for
+	 * a declared user, since the next start would add it again
+	 */
+	public boolean deleteUser(String name) {
+		return logged("delete the user " + name, () -> this.users.delete(name));
 	}
 
 	private Member find(String member) {

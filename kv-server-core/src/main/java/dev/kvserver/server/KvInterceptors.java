@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.server.extension.KvEffect;
 import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.extension.KvServerInterceptor;
@@ -37,9 +38,10 @@ public final class KvInterceptors {
 	}
 
 	/**
-	 * Adds the caller's name to the audit log entry of the current call. Intended for an
-	 * interceptor that authenticates callers who are not users of the server. Has no
-	 * effect outside a call to the server's own services.
+	 * Names the caller of the current call for the audit log, the rate limit and
+	 * {@link KvEffect#principal()}. Intended for an interceptor that authenticates
+	 * callers who are not users of the server. Has no effect outside a call to the
+	 * server's own services.
 	 * @param name the name of the principal
 	 */
 	public static void auditPrincipal(String name) {
@@ -96,7 +98,8 @@ public final class KvInterceptors {
 	 * @param callsPerSecond the sustained rate, at least 0.000001
 	 * @param burst how many calls a caller can start at once after a pause, at least 1
 	 * @param perUser whether to count calls per etcd user rather than per IP address;
-	 * calls without a user are always counted per IP address
+	 * calls without a user are then counted per pair of {@linkplain #auditPrincipal
+	 * principal} and IP address
 	 * @param clock measures the time
 	 * @return the interceptor
 	 * @throws IllegalArgumentException if a number is out of range

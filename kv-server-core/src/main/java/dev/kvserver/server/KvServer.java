@@ -146,11 +146,11 @@ public final class KvServer implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the operations on the cluster and its members.
+	 * Returns the operations on the cluster, its members and its users.
 	 * @return the operations, which fail after {@link #close()}
 	 */
 	public KvAdmin admin() {
-		return new KvAdmin(this.runtime.admin());
+		return new KvAdmin(this.runtime.admin(), options().auth());
 	}
 
 	/**

@@ -21,6 +21,7 @@ import dev.kvserver.proto.authpb.UserAddOptions;
 import dev.kvserver.proto.etcdserverpb.AuthDisableRequest;
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.AuthRoleAddRequest;
+import dev.kvserver.proto.etcdserverpb.AuthRoleDeleteRequest;
 import dev.kvserver.proto.etcdserverpb.AuthRoleGetRequest;
 import dev.kvserver.proto.etcdserverpb.AuthRoleListRequest;
 import dev.kvserver.proto.etcdserverpb.AuthStatusRequest;
@@ -325,7 +326,7 @@ class AuthServerTests {
 	}
 
 	@Test
-	void jsonWebTokenIsRejectedAfterAChangeOfUsers(@TempDir Path directory) throws Exception {
+	void jsonWebTokenHasTheCurrentPermissionsOfItsUser(@TempDir Path directory) throws Exception {
 		Path secret = Files.writeString(directory.resolve("secret"), "secret");
 		String option = "jwt,sign-method=HS256,priv-key=" + secret;
 		try (AuthServer server = AuthServer
@@ -337,8 +338,9 @@ class AuthServerTests {
 			Channel alice = server.login("alice");
 			assertThat(read(alice)).isEqualTo("OK");
 			AuthGrpc.newBlockingStub(root).roleAdd(AuthRoleAddRequest.newBuilder().setName("r").build());
-			assertThat(read(alice)).isEqualTo("INVALID_ARGUMENT: etcdserver: revision of auth store is old");
-			assertThat(read(server.login("alice"))).isEqualTo("OK");
+			assertThat(read(alice)).isEqualTo("OK");
+			AuthGrpc.newBlockingStub(root).roleDelete(AuthRoleDeleteRequest.newBuilder().setRole("alice").build());
+			assertThat(read(alice)).isEqualTo("PERMISSION_DENIED: etcdserver: permission denied");
 		}
 	}
 

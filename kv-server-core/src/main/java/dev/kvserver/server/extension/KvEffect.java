@@ -26,6 +26,17 @@ public interface KvEffect {
 	String user();
 
 	/**
+	 * Returns the name under which the application has authenticated the caller. It is
+	 * the name of Spring Security's principal, or the one that an interceptor has passed
+	 * to {@code KvInterceptors.auditPrincipal}. Unlike the {@link #user()}, a principal
+	 * need not exist in the store. Does not block.
+	 * @return the name; empty for an anonymous caller
+	 */
+	default String principal() {
+		return "";
+	}
+
+	/**
 	 * Returns the gRPC method.
 	 * @return its full name, such as {@code etcdserverpb.KV/Put}
 	 */

@@ -23,6 +23,7 @@ public final class AuthOptions extends KvOptions<AuthOptions.Builder> {
 		Checks.require(tokenTimeToLive().toSeconds() >= 1 && tokenTimeToLive().toSeconds() <= Integer.MAX_VALUE / 2,
 				"auth.tokenTimeToLive", tokenTimeToLive(), "a second or more");
 		Checks.require(bcryptCost() >= 4 && bcryptCost() <= 31, "auth.bcryptCost", bcryptCost(), "4 to 31");
+		Checks.require(!recheckInterval().isNegative(), "auth.recheckInterval", recheckInterval(), "0 or more");
 	}
 
 	/** Returns a builder with the defaults. */
@@ -50,6 +51,16 @@ public final class AuthOptions extends KvOptions<AuthOptions.Builder> {
 	}
 
 	/**
+	 * How long the server waits before it asks the guards and the authenticator again
+	 * about the open Watch, LeaseKeepAlive and Observe streams, and ends those whose
+	 * callers are no longer allowed. If a round of checks is slow, the server waits three
+	 * times as long as the round took. Zero turns the checks off.
+	 */
+	public Duration recheckInterval() {
+		return this.values.recheckInterval;
+	}
+
+	/**
 	 * The users and roles, and whether auth is enabled; {@code null} to leave all that to
 	 * clients, as in etcd.
 	 */
@@ -65,7 +76,7 @@ public final class AuthOptions extends KvOptions<AuthOptions.Builder> {
 	@Override
 	protected List<?> namesAndValues() {
 		return Arrays.asList("token", token(), "tokenTimeToLive", tokenTimeToLive(), "bcryptCost", bcryptCost(),
-				"declaration", declaration());
+				"recheckInterval", recheckInterval(), "declaration", declaration());
 	}
 
 	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
@@ -76,6 +87,8 @@ public final class AuthOptions extends KvOptions<AuthOptions.Builder> {
 		private Duration tokenTimeToLive = Duration.ofMinutes(5);
 
 		private int bcryptCost = 10;
+
+		private Duration recheckInterval = Duration.ofSeconds(10);
 
 		private @Nullable AuthDeclaration declaration;
 
@@ -97,6 +110,12 @@ public final class AuthOptions extends KvOptions<AuthOptions.Builder> {
 		/** Sets {@link AuthOptions#bcryptCost()}. */
 		public Builder bcryptCost(int value) {
 			this.bcryptCost = value;
+			return this;
+		}
+
+		/** Sets {@link AuthOptions#recheckInterval()}. */
+		public Builder recheckInterval(Duration value) {
+			this.recheckInterval = value;
 			return this;
 		}
 

@@ -37,7 +37,7 @@ final class EngineResources {
 		this.failure = failure;
 		this.memory = new MemoryBudget(plan.bytes(MemoryShare.RESPONSES));
 		this.heap = new HeapQuota(plan.bytes(MemoryShare.DATA));
-		this.workers = new Workers(plan, this.memory);
+		this.workers = new Workers(options, this.memory);
 		this.closer = new Closer();
 		this.lastReaders = new Closer();
 		this.scheduler = new Scheduler(this.clock, this.closer, failure::report);

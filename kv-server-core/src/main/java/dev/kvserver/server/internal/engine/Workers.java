@@ -4,12 +4,14 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 import dev.kvserver.server.internal.service.interceptor.ExtensionThreads;
+import dev.kvserver.server.internal.service.interceptor.StreamRechecks;
 import dev.kvserver.server.internal.service.maintenance.SnapshotStreams;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.shared.options.MemoryShare;
 import dev.kvserver.server.internal.support.loop.WorkerPool;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.transport.gateway.GatewayJobs;
+import dev.kvserver.server.options.KvServerOptions;
 
 /**
  * The thread pools of an engine, for work that must not block an event loop. A pool has
@@ -47,10 +49,14 @@ public final class Workers implements AutoCloseable {
 
 	private final ExtensionThreads extensions = new ExtensionThreads();
 
+	private final StreamRechecks rechecks;
+
 	private final GatewayJobs gatewayJobs;
 
 	/** Creates the pools. Their large jobs count against the response budget. */
-	public Workers(MemoryPlan plan, MemoryBudget memory) {
+	public Workers(KvServerOptions options, MemoryBudget memory) {
+		MemoryPlan plan = MemoryPlan.of(options);
+		this.rechecks = new StreamRechecks(options.auth().recheckInterval(), options.clock());
 		this.readers = new WorkerPool("kv-reader", READERS, (int) (plan.bytes(MemoryShare.READS) / READ_BYTES))
 			.slowingCallers();
 		this.gatewayJobs = new GatewayJobs(this.gateway.executor(), memory, plan.bytes(MemoryShare.OPEN),
@@ -99,8 +105,14 @@ public final class Workers implements AutoCloseable {
 		return this.extensions;
 	}
 
+	/** Checks whether the callers of open streams are still allowed. */
+	public StreamRechecks rechecks() {
+		return this.rechecks;
+	}
+
 	@Override
 	public void close() {
+		this.rechecks.close();
 		List.of(this.inspection, this.overviews, this.scrapes, this.snapshots, this.maintenance, this.gateway,
 				this.readers)
 			.forEach(WorkerPool::close);

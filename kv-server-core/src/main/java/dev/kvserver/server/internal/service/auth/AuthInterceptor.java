@@ -135,7 +135,8 @@ public final class AuthInterceptor implements ServerInterceptor {
 		if (this.auth.state().enabled()) {
 			noteLogin(this.reader.shown(call, headers));
 		}
-		CallerIdentity caller = new CallerIdentity(this::user, () -> this.auth.state().enabled());
+		CallerIdentity caller = new CallerIdentity(call.getMethodDescriptor(), this::user,
+				() -> this.auth.state().enabled());
 		return Contexts.interceptCall(Context.current().withValue(CallerIdentity.CURRENT, caller), call, headers, next);
 	}
 

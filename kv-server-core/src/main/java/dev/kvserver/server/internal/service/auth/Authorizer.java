@@ -161,7 +161,9 @@ public final class Authorizer {
 		for (byte[] key : keys) {
 			state.checkWrite(info, KeyRange.single(key));
 		}
-		this.auth.checkUnchanged(state.revision());
+		// Many clients give up their lease after any error, so a change of another user
+		// must not fail a renewal.
+		this.auth.checkUserUnchanged(state, info.user());
 	}
 
 	/**

@@ -6,6 +6,7 @@ import dev.kvserver.api.EtcdException;
 import dev.kvserver.server.internal.store.auth.Credentials;
 import io.grpc.Context;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +32,10 @@ public final class CallerIdentity {
 
 	private volatile String principal = "";
 
-	public CallerIdentity(Users users, BooleanSupplier authEnabled) {
+	private final @Nullable StreamAccess stream;
+
+	public CallerIdentity(MethodDescriptor<?, ?> method, Users users, BooleanSupplier authEnabled) {
+		this.stream = StreamAccess.isNeededBy(method) ? new StreamAccess() : null;
 		this.users = users;
 		this.authEnabled = authEnabled;
 	}
@@ -54,6 +58,11 @@ public final class CallerIdentity {
 
 	public void setPrincipal(String principal) {
 		this.principal = principal;
+	}
+
+	/** Returns the checks to repeat, or {@code null} unless the call is a long stream. */
+	public @Nullable StreamAccess stream() {
+		return this.stream;
 	}
 
 	public void setChecked(Credentials credentials) {

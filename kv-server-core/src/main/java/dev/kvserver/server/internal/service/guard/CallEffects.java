@@ -18,6 +18,7 @@ import dev.kvserver.server.extension.KvEffect.Operation;
 import dev.kvserver.server.extension.KvKeyRange;
 import dev.kvserver.server.internal.replication.apply.Effect;
 import dev.kvserver.server.internal.service.auth.CallerIdentity;
+import dev.kvserver.server.internal.service.auth.StreamAccess;
 import dev.kvserver.server.internal.service.lease.RevocationCondition;
 
 import static java.util.Objects.requireNonNull;
@@ -42,6 +43,9 @@ final class CallEffects {
 	/** Records the keys for which a revocation was checked; null when only auditing. */
 	private final @Nullable RevocationCondition condition;
 
+	/** The latest name that {@link #user()} has found, or an empty string. */
+	private volatile String knownUser = "";
+
 	CallEffects(ServerCall<?, ?> call, Metadata headers, @Nullable RevocationCondition condition) {
 		this.condition = condition;
 		this.call = call;
@@ -56,9 +60,23 @@ final class CallEffects {
 		return (this.caller != null) ? this.caller.principal() : "";
 	}
 
+	/** See {@link CallerIdentity#stream()}. */
+	@Nullable StreamAccess stream() {
+		return (this.caller != null) ? this.caller.stream() : null;
+	}
+
 	/** See {@link KvEffect#user()}. */
 	String user() {
-		return requireNonNull(this.caller, "an interceptor has dropped the context").user(this.call, this.headers);
+		String user = requireNonNull(this.caller, "an interceptor has dropped the context").user(this.call,
+				this.headers);
+		this.knownUser = user;
+		return user;
+	}
+
+	/** A stream outlives its token, after which the user can no longer be looked up. */
+	private String rememberedUser() {
+		String known = this.knownUser;
+		return known.isEmpty() ? user() : known;
 	}
 
 	/**
@@ -77,6 +95,18 @@ final class CallEffects {
 		return new RequestEffect(kind, part);
 	}
 
+	/** Describes the keys that an open stream goes on reading. */
+	KvEffect ofOpenRead(Effect read) {
+		return new RequestEffect(CallKind.READ, read) {
+
+			@Override
+			public String user() {
+				return rememberedUser();
+			}
+
+		};
+	}
+
 	/** As in RBAC checks, renewals and puts look up the keys without a read index. */
 	private List<KvKeyRange> keysOf(Effect.LeaseAccess access) {
 		LeaseKeys found = requireNonNull(this.leases, "an interceptor has dropped the context").read(access.id(),
@@ -88,7 +118,7 @@ final class CallEffects {
 				: found.getKeysList().stream().map(MethodEffects::single).toList();
 	}
 
-	private final class RequestEffect implements KvEffect {
+	private class RequestEffect implements KvEffect {
 
 		private final CallKind kind;
 
@@ -104,6 +134,11 @@ final class CallEffects {
 		@Override
 		public String user() {
 			return CallEffects.this.user();
+		}
+
+		@Override
+		public String principal() {
+			return CallEffects.this.principal();
 		}
 
 		@Override

@@ -44,7 +44,15 @@ public final class GuardInterceptor implements KvServerInterceptor, KvBuiltInInt
 
 	private final boolean nonBlocking;
 
+	/** Whether the guard is asked again about open streams. */
+	private final boolean rechecked;
+
 	private GuardInterceptor(Predicate<String> denied, KvGuard guard, boolean nonBlocking) {
+		this(denied, guard, nonBlocking, true);
+	}
+
+	private GuardInterceptor(Predicate<String> denied, KvGuard guard, boolean nonBlocking, boolean rechecked) {
+		this.rechecked = rechecked;
 		this.denied = denied;
 		this.guard = guard;
 		this.nonBlocking = nonBlocking;
@@ -57,7 +65,7 @@ public final class GuardInterceptor implements KvServerInterceptor, KvBuiltInInt
 
 	/** Rejects every request that changes something. */
 	public static GuardInterceptor readOnly() {
-		return new GuardInterceptor((method) -> false, KvEffect::isReadOnly, true);
+		return new GuardInterceptor((method) -> false, KvEffect::isReadOnly, true).withoutRechecks();
 	}
 
 	/**
@@ -70,8 +78,16 @@ public final class GuardInterceptor implements KvServerInterceptor, KvBuiltInInt
 			.map(Map.Entry::getKey)
 			.toList();
 		boolean grants = denied.test(LeaseGrpc.getLeaseGrantMethod().getFullMethodName());
-		return new GuardInterceptor(denied, (effect) -> !(grants && effect.grantsLease())
-				&& operations.stream().allMatch((operation) -> effect.ranges(operation).isEmpty()), true);
+		return new GuardInterceptor(denied,
+				(effect) -> !(grants && effect.grantsLease())
+						&& operations.stream().allMatch((operation) -> effect.ranges(operation).isEmpty()),
+				true)
+			.withoutRechecks();
+	}
+
+	/** Returns a copy that only asks its guard when a request arrives. */
+	public GuardInterceptor withoutRechecks() {
+		return new GuardInterceptor(this.denied, this.guard, this.nonBlocking, false);
 	}
 
 	@Override
@@ -87,8 +103,12 @@ public final class GuardInterceptor implements KvServerInterceptor, KvBuiltInInt
 			return Statuses.refuse(call, EtcdError.PERMISSION_DENIED.status());
 		}
 		ServerCall<Q, A> guarded = GuardedOverview.METHOD.equals(method) ? new GuardedOverview<>(call) : call;
-		ServerCall.Listener<Q> listener = next.startCall(guarded, headers);
-		return MethodEffects.kind(method, null).isGuarded() ? new Guarded<>(guarded, headers, listener) : listener;
+		if (!MethodEffects.kind(method, null).isGuarded()) {
+			return next.startCall(guarded, headers);
+		}
+		CallEffects effects = new CallEffects(guarded, headers, RevocationCondition.current());
+		GuardRecheck recheck = this.rechecked ? GuardRecheck.register(this.guard, effects) : null;
+		return new Guarded<>(guarded, effects, recheck, next.startCall(guarded, headers));
 	}
 
 	/**
@@ -102,6 +122,8 @@ public final class GuardInterceptor implements KvServerInterceptor, KvBuiltInInt
 
 		private final CallEffects effects;
 
+		private final @Nullable GuardRecheck recheck;
+
 		private @Nullable Q single;
 
 		/**
@@ -110,10 +132,12 @@ public final class GuardInterceptor implements KvServerInterceptor, KvBuiltInInt
 		 */
 		private boolean refused;
 
-		Guarded(ServerCall<Q, ?> call, Metadata headers, ServerCall.Listener<Q> delegate) {
+		Guarded(ServerCall<Q, ?> call, CallEffects effects, @Nullable GuardRecheck recheck,
+				ServerCall.Listener<Q> delegate) {
 			super(delegate);
 			this.call = call;
-			this.effects = new CallEffects(call, headers, RevocationCondition.current());
+			this.effects = effects;
+			this.recheck = recheck;
 		}
 
 		@Override
@@ -134,6 +158,9 @@ public final class GuardInterceptor implements KvServerInterceptor, KvBuiltInInt
 			Q request = this.single;
 			this.single = null;
 			if ((request != null) ? evaluate(request) != null : !this.refused) {
+				if (this.recheck != null && request != null) {
+					this.recheck.admitted(request);
+				}
 				super.onHalfClose();
 			}
 		}

@@ -72,8 +72,16 @@ public final class RateLimit implements NonBlockingInterceptor {
 	 * never mistaken for an address.
 	 */
 	private Object caller(ServerCall<?, ?> call, Metadata headers) {
-		String user = this.perUser ? user(call, headers) : "";
-		return user.isEmpty() ? address(call) : user;
+		if (!this.perUser) {
+			return address(call);
+		}
+		String user = user(call, headers);
+		if (!user.isEmpty()) {
+			return user;
+		}
+		CallerIdentity caller = CallerIdentity.CURRENT.get();
+		String principal = (caller != null) ? caller.principal() : "";
+		return principal.isEmpty() ? address(call) : new PrincipalAt(principal, address(call));
 	}
 
 	static Object address(ServerCall<?, ?> call) {
@@ -113,6 +121,13 @@ public final class RateLimit implements NonBlockingInterceptor {
 		synchronized (this.refilledAt) {
 			this.refilledAt.computeIfPresent(caller, (key, nanos) -> nanos - this.intervalNanos);
 		}
+	}
+
+	/**
+	 * A caller whom the application has authenticated. The address keeps apart the many
+	 * machines that often share one principal.
+	 */
+	private record PrincipalAt(String principal, Object address) {
 	}
 
 	/** Callers in the same process or on a unix socket share one limit. */

@@ -1,7 +1,9 @@
 /**
- * Interceptors that delay, limit and log calls, or pass them to other threads.
+ * Interceptors that delay, limit and log calls, pass them to other threads, or end the
+ * streams of callers who are no longer allowed.
  * <p>
- * Start reading at {@code ExtensionThreads} and {@code RateLimit}.
+ * Start reading at {@code ExtensionThreads}, {@code RateLimit} and
+ * {@code StreamRechecks}.
  * <p>
  * Internal: may change in every release.
  */

@@ -3,15 +3,17 @@ package dev.kvserver.server.internal.service.watch;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
+import dev.kvserver.server.internal.store.key.KeyRange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,9 +44,10 @@ public final class WatchStream {
 
 	private volatile boolean closeSignal;
 
-	/* Only used by the thread of the loop. */
+	/** Only changed by the thread of the loop. */
+	private final Map<Long, Watcher> watchers = new ConcurrentHashMap<>();
 
-	private final Map<Long, Watcher> watchers = new HashMap<>();
+	/* Only used by the thread of the loop. */
 
 	private final Deque<Received> requests = new ArrayDeque<>();
 
@@ -114,6 +117,11 @@ public final class WatchStream {
 	public void close() {
 		this.closeSignal = true;
 		signal();
+	}
+
+	/** Returns the ranges of the open watchers. It can miss the latest changes. */
+	public Stream<KeyRange> ranges() {
+		return this.watchers.values().stream().filter((watcher) -> !watcher.isEnded()).map(Watcher::range);
 	}
 
 	void signal() {

@@ -48,6 +48,12 @@ public final class Reports {
 
 	}
 
+	/** A user. */
+	public record KvUser(String name, List<String> read, List<String> write,
+			boolean managed) implements dev.kvserver.server.report.KvUser {
+
+	}
+
 	/** The size of the data. */
 	public record Space(long size, long inUse, long quota) implements dev.kvserver.server.report.KvServerStatus.Space {
 

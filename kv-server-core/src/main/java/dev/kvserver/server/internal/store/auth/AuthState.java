@@ -228,6 +228,12 @@ public final class AuthState {
 		}
 	}
 
+	/** Whether a user and its roles have stayed untouched since an earlier state. */
+	@SuppressWarnings("ReferenceEquality") // a change replaces the entry
+	boolean hasSameUser(AuthState earlier, String name) {
+		return this.users.get(name) == earlier.users.get(name);
+	}
+
 	/**
 	 * A stored user.
 	 * @param name its name

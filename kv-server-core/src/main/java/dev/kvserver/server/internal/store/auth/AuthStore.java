@@ -127,6 +127,16 @@ public final class AuthStore {
 	}
 
 	/**
+	 * Checks that one user and its roles have not changed since a state. Any thread.
+	 * @param state the state with which the user's request was checked
+	 * @param user the name of the user
+	 * @throws dev.kvserver.api.EtcdException {@code AUTH_OLD_REVISION}
+	 */
+	public void checkUserUnchanged(AuthState state, String user) {
+		refuseIf(!this.announced.hasSameUser(state, user), EtcdError.AUTH_OLD_REVISION);
+	}
+
+	/**
 	 * Identifies a caller by its credentials. Any thread; does not block.
 	 * @param credentials the credentials
 	 * @param state the state that the same request is checked with

@@ -6,11 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Text;
 import dev.kvserver.proto.authpb.Permission;
 import dev.kvserver.proto.authpb.Role;
@@ -127,7 +125,7 @@ final class DeclarationPlan {
 			grantRoles(name, roles);
 		});
 		declaration.roles().forEach((name, role) -> {
-			if (storedPermissions(name).containsAll(permissions(role))) {
+			if (storedPermissions(name).containsAll(PrefixPermissions.of(role))) {
 				revokeOtherPermissions(name, role);
 			}
 		});
@@ -150,7 +148,7 @@ final class DeclarationPlan {
 
 	private boolean losesPermissions(String name, AuthDeclaration declaration) {
 		DeclaredRole role = declaration.roles().get(name);
-		return role != null && !permissions(role).containsAll(storedPermissions(name));
+		return role != null && !PrefixPermissions.of(role).containsAll(storedPermissions(name));
 	}
 
 	private void deleteUser(String name) {
@@ -251,7 +249,7 @@ final class DeclarationPlan {
 	}
 
 	private void grantPermissions(String name, DeclaredRole role) {
-		for (Permission permission : permissions(role)) {
+		for (Permission permission : PrefixPermissions.of(role)) {
 			if (!storedPermissions(name).contains(permission)) {
 				add("role " + Text.quote(name), request().setAuthRoleGrantPermission(
 						AuthRoleGrantPermissionRequest.newBuilder().setName(name).setPerm(permission)));
@@ -260,7 +258,7 @@ final class DeclarationPlan {
 	}
 
 	private void revokeOtherPermissions(String name, DeclaredRole role) {
-		List<Permission> permissions = permissions(role);
+		List<Permission> permissions = PrefixPermissions.of(role);
 		for (Permission stored : storedPermissions(name)) {
 			if (!permissions.contains(stored)) {
 				add("role " + Text.quote(name),
@@ -275,25 +273,6 @@ final class DeclarationPlan {
 	private List<Permission> storedPermissions(String name) {
 		Role stored = this.state.role(name);
 		return (stored != null) ? stored.getKeyPermissionList() : List.of();
-	}
-
-	private static List<Permission> permissions(DeclaredRole role) {
-		Map<String, Permission.Type> types = new TreeMap<>();
-		role.read().forEach((prefix) -> types.put(prefix, Permission.Type.READ));
-		role.write()
-			.forEach(
-					(prefix) -> types.merge(prefix, Permission.Type.WRITE, (read, write) -> Permission.Type.READWRITE));
-		return types.entrySet().stream().map((each) -> on(each.getKey()).setPermType(each.getValue()).build()).toList();
-	}
-
-	/** Returns the text with which the keys of a declared prefix start. */
-	static String keyPrefix(String declared) {
-		return declared.equals(DeclaredRole.ALL_KEYS) ? "" : declared;
-	}
-
-	private static Permission.Builder on(String prefix) {
-		ByteString key = Keys.of(keyPrefix(prefix));
-		return Permission.newBuilder().setKey(Keys.prefixStart(key)).setRangeEnd(Keys.prefixEnd(key));
 	}
 
 	private void deleteRole(String name) {

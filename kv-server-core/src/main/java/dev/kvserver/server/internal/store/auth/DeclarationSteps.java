@@ -72,8 +72,8 @@ public final class DeclarationSteps {
 		});
 		declaration.roles().forEach((name, role) -> {
 			put(hasher, List.of(name));
-			put(hasher, role.read().stream().map(DeclarationPlan::keyPrefix).toList());
-			put(hasher, role.write().stream().map(DeclarationPlan::keyPrefix).toList());
+			put(hasher, role.read().stream().map(PrefixPermissions::keyPrefix).toList());
+			put(hasher, role.write().stream().map(PrefixPermissions::keyPrefix).toList());
 		});
 		return hasher.hash().toString();
 	}

@@ -17,13 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * JSON Web Tokens that contain the user and the auth revision. The server does not store
- * them: they give access to keys until they expire, or until users and roles change.
- * Corresponds to etcd's {@code auth/jwt.go}.
+ * them. Corresponds to etcd's {@code auth/jwt.go}.
  * <p>
- * Managing users does not require a token with the current auth revision, since each
- * change would otherwise require a new login. In etcd, a stolen root token can therefore
- * undo a change of root's password. This server adds a claim that ties the token to the
- * password. etcd ignores that claim.
+ * In etcd, any change of users or roles ends every token's access to keys, so adding one
+ * user disturbs the clients of all others. Yet the token can still manage users, so a
+ * stolen root token can undo a change of root's password. This server adds a claim that
+ * ties the token to the password, which etcd ignores. Like a simple token, such a token
+ * has the current permissions of its user until the password changes. A token without the
+ * claim follows etcd's rules.
  */
 public final class JwtTokens implements TokenProvider {
 
@@ -86,9 +87,11 @@ public final class JwtTokens implements TokenProvider {
 			AuthInfo caller = new AuthInfo(user, (long) revision.doubleValue());
 			// A member whose auth revision is older than the token's may not know the new
 			// password yet.
-			boolean replaced = caller.revision() < state.revision() && claims.hasClaim(PASSWORD_ID)
-					&& !passwordId(state.user(user)).equals(claims.getClaimValue(PASSWORD_ID));
-			return replaced ? null : caller;
+			if (caller.revision() >= state.revision() || !claims.hasClaim(PASSWORD_ID)) {
+				return caller;
+			}
+			return passwordId(state.user(user)).equals(claims.getClaimValue(PASSWORD_ID))
+					? new AuthInfo(user, state.revision()) : null;
 		}
 		return null;
 	}
@@ -133,7 +136,7 @@ public final class JwtTokens implements TokenProvider {
 
 	@Override
 	public void invalidateAll() {
-		// Disabling auth makes the revision in all tokens outdated.
+		// Tokens are not stored, and stay valid as long as their passwords do.
 	}
 
 	@Override

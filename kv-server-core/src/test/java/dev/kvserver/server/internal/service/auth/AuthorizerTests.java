@@ -146,6 +146,21 @@ class AuthorizerTests {
 	}
 
 	@Test
+	void renewalMayOverlapAChangeOfAnotherUserButNotOfItsOwnRole() {
+		this.store.addUser(AuthUserAddRequest.newBuilder().setName("bob").build(), this.storage.newBatch());
+		this.store.addRole("guests", this.storage.newBatch());
+		this.store.announce();
+		this.authorizer.checkRenew(this.alice, null);
+		this.store.revokePermission(AuthRoleRevokePermissionRequest.newBuilder()
+			.setRole("staff")
+			.setKey(ByteString.copyFromUtf8("b"))
+			.setRangeEnd(ByteString.copyFromUtf8("\0"))
+			.build(), this.storage.newBatch());
+		this.store.announce();
+		assertRejected(EtcdError.AUTH_OLD_REVISION, () -> this.authorizer.checkRenew(this.alice, null));
+	}
+
+	@Test
 	void anonymousCallsWithoutKeysAreRejected() {
 		assertRejected(EtcdError.USER_EMPTY, () -> this.authorizer.checkRenew(Credentials.NONE, null));
 		assertRejected(EtcdError.USER_EMPTY, () -> this.authorizer.checkWrite(Credentials.NONE, new Effect()));

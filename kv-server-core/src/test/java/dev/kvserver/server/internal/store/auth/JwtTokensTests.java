@@ -50,8 +50,8 @@ class JwtTokensTests {
 		TokenProvider signing = provider("sign-method=" + algorithm, "priv-key=" + privateKey, "pub-key=" + publicKey);
 		TokenProvider verifying = provider("sign-method=" + algorithm, "pub-key=" + publicKey);
 		String token = signing.issue("alice", LOGIN, "");
-		assertThat(signing.find(token, LATER)).isEqualTo(new AuthInfo("alice", 7));
-		assertThat(verifying.find(token, LATER)).isEqualTo(new AuthInfo("alice", 7));
+		assertThat(signing.find(token, LATER)).isEqualTo(new AuthInfo("alice", LATER.revision()));
+		assertThat(verifying.find(token, LATER)).isEqualTo(new AuthInfo("alice", LATER.revision()));
 		assertThat(verifying.find(tampered(token), LATER)).isNull();
 		assertThatThrownBy(() -> verifying.issue("alice", LOGIN, "")).isSameAs(EtcdError.TOKEN_VERIFY_ONLY.exception());
 	}
@@ -63,7 +63,7 @@ class JwtTokensTests {
 		Path other = Files.write(this.directory.resolve("other"), new byte[] { 9, 8, 6 });
 		TokenProvider tokens = provider("sign-method=" + algorithm, "priv-key=" + secret);
 		String token = tokens.issue("alice", LOGIN, "");
-		assertThat(tokens.find(token, LATER)).isEqualTo(new AuthInfo("alice", 7));
+		assertThat(tokens.find(token, LATER)).isEqualTo(new AuthInfo("alice", LATER.revision()));
 		assertThat(tokens.find(tampered(token), LATER)).isNull();
 		assertThat(provider("sign-method=" + algorithm, "priv-key=" + other).find(token, LATER)).isNull();
 	}
@@ -141,7 +141,8 @@ class JwtTokensTests {
 	void anRsaKeyContainsItsPublicKey() throws Exception {
 		Path rsa = pem("PRIVATE KEY", keys("RS256").getPrivate().getEncoded());
 		TokenProvider tokens = provider("sign-method=RS256", "priv-key=" + rsa);
-		assertThat(tokens.find(tokens.issue("alice", LOGIN, ""), LATER)).isEqualTo(new AuthInfo("alice", 7));
+		assertThat(tokens.find(tokens.issue("alice", LOGIN, ""), LATER))
+			.isEqualTo(new AuthInfo("alice", LATER.revision()));
 	}
 
 	@Test

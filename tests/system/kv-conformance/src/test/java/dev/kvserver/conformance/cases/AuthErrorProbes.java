@@ -1,7 +1,10 @@
 package dev.kvserver.conformance.cases;
 
+import java.util.Base64;
 import java.util.function.Supplier;
 
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.kvserver.conformance.grpc.Call;
@@ -16,7 +19,6 @@ import dev.kvserver.proto.etcdserverpb.AuthRoleGetRequest;
 import dev.kvserver.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
 import dev.kvserver.proto.etcdserverpb.AuthRoleRevokePermissionRequest;
 import dev.kvserver.proto.etcdserverpb.AuthUserAddRequest;
-import dev.kvserver.proto.etcdserverpb.AuthUserChangePasswordRequest;
 import dev.kvserver.proto.etcdserverpb.AuthUserDeleteRequest;
 import dev.kvserver.proto.etcdserverpb.AuthUserGetRequest;
 import dev.kvserver.proto.etcdserverpb.AuthUserGrantRoleRequest;
@@ -106,18 +108,25 @@ final class AuthErrorProbes {
 	}
 
 	/**
-	 * For signed tokens, which contain the auth revision of the login. Simple tokens
-	 * always have the current one.
+	 * For signed tokens, which contain an auth revision. Simple tokens always have the
+	 * current one.
 	 */
 	static Outcome authOldRevision(Recorder server) {
 		return whileEnabled(server, () -> {
-			byte[] old = token(server, GUEST);
-			Call change = Call.of(AuthGrpc.getUserChangePasswordMethod(),
-					AuthUserChangePasswordRequest.newBuilder().setName(ROOT).setPassword(ROOT).build());
-			server.ask(change, "token", token(server, ROOT));
+			byte[] old = firstTokenOfAnotherIssuer();
 			server.ask(put(), "token", old);
 			return server.ask(get(), "token", old);
 		});
+	}
+
+	/** Unlike in etcd, the candidate's own tokens outlive a change of other users. */
+	private static byte[] firstTokenOfAnotherIssuer() {
+		Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
+		String claims = "{\"username\":\"" + GUEST + "\",\"revision\":1,\"exp\":9000000000}";
+		String signed = base64.encodeToString("{\"alg\":\"HS256\"}".getBytes(US_ASCII)) + "."
+				+ base64.encodeToString(claims.getBytes(US_ASCII));
+		HashCode signature = Hashing.hmacSha256(ErrorTable.SIGNING_KEY.getBytes(US_ASCII)).hashString(signed, US_ASCII);
+		return (signed + "." + base64.encodeToString(signature.asBytes())).getBytes(US_ASCII);
 	}
 
 	/** A range with its end before its start. */

@@ -14,6 +14,9 @@ final class ErrorTable {
 	/** The only row that needs servers with signed tokens. */
 	static final String SIGNED_TOKENS = "AuthOldRevision";
 
+	/** The key with which the servers of that row sign their tokens. */
+	static final String SIGNING_KEY = "a secret of both servers";
+
 	private static final String LEARNERS = "needs to ask a learner, and thus a second member";
 
 	private static final String PEERS = "needs other members";

@@ -60,7 +60,7 @@ class ErrorTableTests {
 			assertThatItIsThatOfTheRow(row, this.servers);
 			return;
 		}
-		Path secret = Files.writeString(this.directory.resolve("secret"), "a secret of both servers");
+		Path secret = Files.writeString(this.directory.resolve("secret"), ErrorTable.SIGNING_KEY);
 		try (BothServers signing = BothServers.withTokens("jwt,sign-method=HS256,ttl=1h,priv-key=" + secret)) {
 			assertThatItIsThatOfTheRow(row, signing);
 		}

@@ -57,6 +57,9 @@ class AuthDifferentialTests {
 
 	private final Map<String, String> rightTokens = new HashMap<>();
 
+	/** The passwords of the logins whose JWTs the candidate still accepts. */
+	private final Map<String, String> signedLogins = new HashMap<>();
+
 	private final Map<String, Integer> counts = new TreeMap<>();
 
 	private final Deque<String> context = new ArrayDeque<>();
@@ -74,7 +77,6 @@ class AuthDifferentialTests {
 		bothServersAnswerTheSame(seed, "simple");
 	}
 
-	/** These tokens are invalid after each change of users. */
 	@ParameterizedTest
 	@ValueSource(longs = { 11, 12 })
 	@Tag("real-etcd")
@@ -150,6 +152,7 @@ class AuthDifferentialTests {
 					right.with("abcdefghijklmnop.1"));
 		}
 		else {
+			refreshSignedToken(user, left, right, where);
 			Outcome outcome = compare(where + " by " + user, call, as(user, left, this.leftTokens),
 					as(user, right, this.rightTokens))
 				.get(0);
@@ -171,7 +174,29 @@ class AuthDifferentialTests {
 		if (outcomes.get(0).isOk()) {
 			this.leftTokens.put(user, ((AuthenticateResponse) outcomes.get(0).message()).getToken());
 			this.rightTokens.put(user, ((AuthenticateResponse) outcomes.get(1).message()).getToken());
+			if (this.signed) {
+				this.signedLogins.put(user, password);
+			}
 		}
+	}
+
+	/**
+	 * In etcd, any change of users outdates a JWT, which is a listed difference. The
+	 * candidate keeps getting the old token, and must answer as etcd does to a new one.
+	 */
+	private void refreshSignedToken(String user, Connection left, Connection right, String where) {
+		String password = this.signedLogins.get(user);
+		if (password != null) {
+			String old = this.rightTokens.get(user);
+			login(user, password, left, right, where + ", refreshing");
+			if (!isCandidateEtcd()) {
+				this.rightTokens.put(user, old);
+			}
+		}
+	}
+
+	private static boolean isCandidateEtcd() {
+		return System.getProperty("kv.candidate", "ours").equals("etcd");
 	}
 
 	private List<Outcome> compare(String where, Call call, Connection left, Connection right) {
@@ -205,7 +230,8 @@ class AuthDifferentialTests {
 	private void endSignedToken(String user) {
 		if (this.signed) {
 			this.leftTokens.replace(user, "invalid");
-			if (System.getProperty("kv.candidate", "ours").equals("etcd")) {
+			this.signedLogins.remove(user);
+			if (isCandidateEtcd()) {
 				this.rightTokens.replace(user, "invalid");
 			}
 		}

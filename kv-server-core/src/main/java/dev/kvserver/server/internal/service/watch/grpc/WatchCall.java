@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
+import dev.kvserver.server.internal.service.auth.StreamAccess;
 import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
 import dev.kvserver.server.internal.service.rpc.EncodedMessages;
 import dev.kvserver.server.internal.service.rpc.WatchThrottle;
@@ -89,6 +90,10 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 				: ResponseParts.areSupportedBy(call);
 		this.jetcd = JetcdWatches.matches(headers);
 		this.stream = loop.open(this, authorizer);
+		StreamAccess access = StreamAccess.current();
+		if (access != null) {
+			access.setWatchers(this.stream::ranges);
+		}
 		call.request(1);
 	}
 

@@ -23,6 +23,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
+import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.raft.internal.autopilot.MemberRouter;
 import dev.kvserver.raft.internal.autopilot.MemberRouter.Route;
 import dev.kvserver.raft.internal.autopilot.ReplicaLink;
@@ -32,6 +33,7 @@ import dev.kvserver.server.internal.service.rpc.CallMemory;
 import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
 import dev.kvserver.server.internal.service.rpc.ResponseHolder;
 import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.service.watch.ResponsePart;
 import dev.kvserver.server.internal.service.watch.grpc.ResponseParts;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
@@ -86,6 +88,8 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 	private final @Nullable CallMemoryTracker tracker = CallMemoryTracker.CURRENT.get();
 
 	private final @Nullable ResponseHolder holder = ResponseHolder.current();
+
+	private final @Nullable ForwardedWatchers watchers = ForwardedWatchers.ofCurrentCall();
 
 	private final Executor serial = MoreExecutors.newSequentialExecutor(Runnable::run);
 
@@ -233,7 +237,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 				this.call.request(this.batch);
 			}
 		}
-		bytes += this.requestBytes;
+		bytes += this.requestBytes + ((this.watchers != null) ? this.watchers.heapBytes() : 0);
 		if (member != null && !this.oneResponse && this.awaitedResponses == 0) {
 			if (this.call.isReady()) {
 				this.awaitedResponses = this.batch;
@@ -263,6 +267,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 				Q sent = withoutPadding(message);
 				this.awaitedRequests--;
 				this.requestBytes += size(sent) + QUEUED_MESSAGE_BYTES;
+				if (this.watchers != null && sent instanceof WatchRequest watch) {
+					this.watchers.noteRequest(watch);
+				}
 				this.upstream.sendMessage(sent);
 			}
 		});
@@ -406,6 +413,10 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 			run(() -> {
 				ForwardedCall.this.awaitedResponses--;
 				ForwardedCall.this.responseBytes = (encoded != null) ? encoded.length : size(message);
+				ForwardedWatchers watchers = ForwardedCall.this.watchers;
+				if (watchers != null && encoded != null && !(message instanceof ResponsePart)) {
+					watchers.noteResponse(encoded);
+				}
 				ResponseHolder port = ForwardedCall.this.holder;
 				if (port != null && ForwardedCall.this.reserved != null) {
 					port.hold(ForwardedCall.this.reserved);

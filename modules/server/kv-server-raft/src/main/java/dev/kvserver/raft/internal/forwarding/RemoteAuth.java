@@ -112,7 +112,7 @@ public final class RemoteAuth {
 	private <Q, A> ServerCall.Listener<Q> attachIdentity(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
 		noteLogin(ReportedCaller.of(this.reader.shown(call, headers)));
-		CallerIdentity caller = new CallerIdentity(this::user, this::awaitEnabled);
+		CallerIdentity caller = new CallerIdentity(call.getMethodDescriptor(), this::user, this::awaitEnabled);
 		return Contexts.interceptCall(Context.current().withValue(CallerIdentity.CURRENT, caller), call, headers, next);
 	}
 

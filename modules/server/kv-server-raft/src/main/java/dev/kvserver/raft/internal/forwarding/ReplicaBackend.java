@@ -23,7 +23,6 @@ import dev.kvserver.server.internal.engine.serving.EngineHealth;
 import dev.kvserver.server.internal.engine.serving.MemberCall;
 import dev.kvserver.server.internal.engine.serving.PortBackend;
 import dev.kvserver.server.internal.engine.serving.Services;
-import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
@@ -82,7 +81,7 @@ public final class ReplicaBackend implements PortBackend {
 		this.options = options;
 		this.autopilot = autopilot;
 		this.memory = autopilot.responses();
-		this.workers = new Workers(MemoryPlan.of(options), this.memory);
+		this.workers = new Workers(options, this.memory);
 		this.calls = new CallMetrics(options.endpoints().metricsLevel() == MetricsLevel.EXTENSIVE);
 		ServerMetrics.register(this.metrics, this.calls, this.checks, this.scrapes);
 		autopilot.register(this.metrics);
