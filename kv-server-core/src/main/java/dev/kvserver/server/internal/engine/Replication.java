@@ -102,6 +102,7 @@ public final class Replication {
 		this.apply = this.log.parts().apply();
 		ReplicatedState state = this.log.parts().state();
 		this.state = state;
+		recordReplay(this.log);
 		this.barrier = new ReadBarrier(this.consensus::readIndex, this.consensus::readDurable);
 		this.declared = new DeclaredAuth(options.auth(), state, this.consensus, options.clock());
 		this.declaredRunner = this.consensus.leadership().isStandalone() ? null
@@ -120,6 +121,15 @@ public final class Replication {
 			work.addAll(List.of(this.leader, new FormatMonitor(state, this.consensus, term, options)));
 		}
 		this.leaderRunner = resources.scheduler().shared(new LeaderAgent(options, this.consensus, state, term, work));
+	}
+
+	/** A log does not report the entries that it replays while it is opened. */
+	private static void recordReplay(OpenedLog log) {
+		RevisionTimes times = log.parts().times();
+		times.applied(log.parts().state().store().view().revision(), false);
+		if (log.consensus().leadership().isStandalone()) {
+			times.endReplay();
+		}
 	}
 
 	/** Breaks the circular dependency between the consensus and its call handler. */
@@ -212,6 +222,11 @@ public final class Replication {
 	public void advertise(List<String> clientUrls) {
 		this.tasks.advertise(clientUrls);
 		this.leaderRunner.wakeUp();
+	}
+
+	/** Whether compacted history still takes space because the backups lack it. */
+	public boolean keepsHistoryForBackups() {
+		return this.apply.pacer().isHeldForArchive();
 	}
 
 	Consensus consensus() {

@@ -145,6 +145,11 @@ public final class CompactionPacer implements Agent {
 				&& this.clock.nanoTime() - this.heldSinceNanos < ARCHIVE_NANOS;
 	}
 
+	/** Whether a removal waits for the backups, however long ago it began to. */
+	public boolean isHeldForArchive() {
+		return this.archive != null && this.archive.needs(this.heldRevision) && this.store.historySize().removing();
+	}
+
 	@Override
 	public int doWork() {
 		Runnable resume = this.waitingWrites;

@@ -23,7 +23,12 @@ import org.jspecify.annotations.Nullable;
  * The times are kept in a table, in which each row covers one second of activity. When
  * the table is full, old rows are merged. A row's end time is never earlier than the time
  * at which its revision was applied, so losing precision or losing the file can only
- * delay a compaction. Thread-safe.
+ * delay a compaction.
+ * <p>
+ * After a crash, the store is loaded at an earlier revision than the file knows, and its
+ * log repeats the later changes. Their saved times remain valid. Only when the replay has
+ * ended is it known which revisions were lost, and will be used for other changes.
+ * Thread-safe.
  */
 public final class RevisionTimes implements Agent {
 
@@ -53,8 +58,11 @@ public final class RevisionTimes implements Agent {
 	 */
 	private final long savedMillis;
 
-	/** Oldest first, and never empty. Guarded by this, like the next two fields. */
+	/** Oldest first, and never empty. Guarded by this, like the next three fields. */
 	private final List<Row> rows = new ArrayList<>();
+
+	/** The revision of the store. During the replay, the rows can reach beyond it. */
+	private long storeRevision;
 
 	/** The time until which new revisions extend the last row. */
 	private long extendUntilNanos;
@@ -69,7 +77,7 @@ public final class RevisionTimes implements Agent {
 	 * Reads the times that were saved before. Blocks on the disk.
 	 * @param clock the source of time
 	 * @param file the file, {@code null} for data in memory
-	 * @param revision the current revision; later revisions are removed from the file
+	 * @param revision the revision of the store, before its log is replayed
 	 */
 	public RevisionTimes(Clock clock, @Nullable TimesFile file, long revision) {
 		this.clock = clock;
@@ -80,19 +88,39 @@ public final class RevisionTimes implements Agent {
 		this.extendUntilNanos = nowNanos;
 		this.nextSaveNanos = nowNanos;
 		long trustedMillis = (saved.length > 0) ? Math.min(nowMillis, saved[saved.length - 1] + MAX_PAUSE_MILLIS) : 0;
-		for (int at = 0; at < saved.length && saved[at] <= revision; at += COLUMNS) {
+		for (int at = 0; at < saved.length; at += COLUMNS) {
 			long ageNanos = TimeUnit.MILLISECONDS.toNanos(Math.max(0, trustedMillis - saved[at + 3]));
 			this.rows.add(new Row(saved[at], saved[at + 1], saved[at + 2], nowNanos - ageNanos));
 		}
+		this.storeRevision = revision;
 		this.savedMillis = this.rows.isEmpty() ? 0 : last().toMillis;
 		if (this.rows.isEmpty() || last().revision < revision) {
 			add(revision, nowNanos);
 		}
-		// If revisions were lost, their numbers will be reused. Save now, so that the
-		// file does not keep the old times for those numbers.
-		if (revision != ((saved.length > 0) ? saved[saved.length - COLUMNS] : 1)) {
+		if (revision > ((saved.length > 0) ? saved[saved.length - COLUMNS] : 1)) {
 			save();
 		}
+	}
+
+	/**
+	 * Ends the replay of a server whose log is the only source of its changes. Blocks on
+	 * the disk if revisions were lost: their numbers will be reused, so the file must not
+	 * keep their times.
+	 */
+	public void endReplay() {
+		if (dropLostRevisions()) {
+			save();
+		}
+	}
+
+	/** Returns whether the rows have reached beyond the revision of the store. */
+	private synchronized boolean dropLostRevisions() {
+		if (last().revision <= this.storeRevision) {
+			return false;
+		}
+		this.rows.subList(indexOf(this.storeRevision) + 1, this.rows.size()).clear();
+		last().revision = this.storeRevision;
+		return true;
 	}
 
 	/**
@@ -103,10 +131,21 @@ public final class RevisionTimes implements Agent {
 	 * @return whether the agent has to be woken up
 	 */
 	public synchronized boolean applied(long revision, boolean caughtUp) {
-		Row last = last();
-		if (revision <= last.revision) {
+		boolean changed = caughtUp && dropLostRevisions();
+		this.storeRevision = revision;
+		if (revision > last().revision) {
+			record(revision, caughtUp);
+			changed = true;
+		}
+		if (!changed || this.unsaved || this.file == null) {
 			return false;
 		}
+		this.unsaved = true;
+		return true;
+	}
+
+	private void record(long revision, boolean caughtUp) {
+		Row last = last();
 		long nowNanos = this.clock.nanoTime();
 		if (caughtUp == this.caughtUp && nowNanos - this.extendUntilNanos < 0) {
 			last.revision = revision;
@@ -118,11 +157,6 @@ public final class RevisionTimes implements Agent {
 			this.extendUntilNanos = nowNanos + ROW_NANOS;
 			add(revision, nowNanos);
 		}
-		if (this.unsaved || this.file == null) {
-			return false;
-		}
-		this.unsaved = true;
-		return true;
 	}
 
 	/**
@@ -136,9 +170,14 @@ public final class RevisionTimes implements Agent {
 			// just before it is recorded here.
 			return period(last().endMillis(), Math.max(last().endMillis(), this.clock.now().toEpochMilli()));
 		}
-		int found = Collections.binarySearch(Lists.transform(this.rows, (each) -> each.revision), revision);
-		Row row = this.rows.get((found >= 0) ? found : -found - 1);
+		Row row = this.rows.get(indexOf(revision));
 		return period(row.fromMillis, row.endMillis());
+	}
+
+	/** Returns the position of the row that covers a recorded revision. */
+	private int indexOf(long revision) {
+		int found = Collections.binarySearch(Lists.transform(this.rows, (each) -> each.revision), revision);
+		return (found >= 0) ? found : -found - 1;
 	}
 
 	/**
@@ -146,7 +185,7 @@ public final class RevisionTimes implements Agent {
 	 * if none is known.
 	 */
 	public synchronized Instant lastWrite() {
-		return Instant.ofEpochMilli(last().fromMillis);
+		return Instant.ofEpochMilli(this.rows.get(indexOf(this.storeRevision)).fromMillis);
 	}
 
 	private static Period period(long fromMillis, long toMillis) {
@@ -160,7 +199,7 @@ public final class RevisionTimes implements Agent {
 		for (int i = 0; i < this.rows.size() && nowNanos - this.rows.get(i).endNanos >= age.toNanos(); i++) {
 			newest = this.rows.get(i).revision;
 		}
-		return newest;
+		return Math.min(newest, this.storeRevision);
 	}
 
 	private Row last() {

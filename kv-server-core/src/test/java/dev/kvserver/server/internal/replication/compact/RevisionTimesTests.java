@@ -84,12 +84,41 @@ class RevisionTimesTests implements Clock {
 	}
 
 	@Test
+	void replayedChangesKeepTheirSavedTimes() {
+		RevisionTimes before = open(1);
+		apply(before, 2, 2000);
+		apply(before, 5, 4000);
+		before.onClose();
+		this.millis = 50_000;
+		RevisionTimes times = open(1);
+		times.applied(3, false);
+		assertThat(times.newestOfAge(Duration.ofSeconds(1))).isEqualTo(3);
+		assertThat(times.lastWrite()).isEqualTo(Instant.ofEpochMilli(4000));
+		times.applied(6, false);
+		apply(times, 7, 51_000);
+		assertThat(periods(times, 2, 3, 5, 6, 7)).containsExactly("2000-2000", "4000-4000", "4000-4000", "4000-50000",
+				"51000-51000");
+	}
+
+	@Test
+	void aNewChangeDoesNotGetTheTimeOfALostRevision() {
+		RevisionTimes before = open(1);
+		apply(before, 5, 4000);
+		before.onClose();
+		RevisionTimes times = open(1);
+		times.applied(3, false);
+		apply(times, 4, 7000);
+		assertThat(periods(times, 3, 4)).containsExactly("4000-4000", "7000-7000");
+	}
+
+	@Test
 	void timesOfLostRevisionsAreIgnored() {
 		RevisionTimes before = open(1);
 		apply(before, 2, 2000);
 		apply(before, 9, 4000);
 		before.onClose();
 		RevisionTimes times = open(2);
+		times.endReplay();
 		apply(times, 3, 7000);
 		assertThat(periods(times, 2, 3)).containsExactly("2000-2000", "7000-7000");
 		assertThat(open(9).newestOfAge(Duration.ofSeconds(1))).isEqualTo(2);
