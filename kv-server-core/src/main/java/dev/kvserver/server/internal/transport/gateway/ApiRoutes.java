@@ -72,7 +72,8 @@ public final class ApiRoutes implements HttpTree, AutoCloseable {
 			Set<String> ownHosts, long requestBytes) {
 		this.ownHosts = ownHosts;
 		this.api = api;
-		this.route = new HttpRoute("", api.path(), maxBodyBytes, this::handle);
+		// An API that waits for an event responds with a stream at once.
+		this.route = new HttpRoute("", api.path(), maxBodyBytes, this::handle).awaitingOnlyServer();
 		this.responses = jobs.memory();
 		this.requests = new MemoryBudget(requestBytes);
 		for (GatewayMethod<?, ?> method : GatewayMethod.of(services, maxBodyBytes, jobs)) {

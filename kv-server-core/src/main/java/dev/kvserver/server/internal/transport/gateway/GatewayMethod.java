@@ -112,7 +112,14 @@ final class GatewayMethod<Q, S> implements HttpHandler {
 	}
 
 	HttpRoute route(String path) {
-		return new HttpRoute("POST", path, this.maxBodyBytes, this.descriptor.isClientStreaming(), this);
+		return new HttpRoute("POST", path, this.maxBodyBytes, this.descriptor.isClientStreaming(), onlyAwaitsServer(),
+				this);
+	}
+
+	/** Locks, campaigns, streams and an application's services can wait for anything. */
+	private boolean onlyAwaitsServer() {
+		return !isStreaming() && (this.descriptor.getFile().getPackage().equals("etcdserverpb")
+				|| this.descriptor.getFullName().equals("v3electionpb.Election.Proclaim"));
 	}
 
 	boolean isStreaming() {

@@ -13,7 +13,11 @@ import dev.kvserver.server.internal.support.memory.RequestMemory;
  * Makes a large body wait for a memory reservation, so that concurrent large bodies do
  * not evict each other. The reservation ends with the response, or after a second without
  * progress, so that stalled senders and calls that wait for a lock do not keep it. That
- * is safe, since the {@link MemoryAccount} counts the body in any case. Confined to the
+ * is safe, since the {@link MemoryAccount} counts the body in any case.
+ * <p>
+ * A complete body that {@linkplain HttpRoute#onlyAwaitsServer() only awaits the server}
+ * keeps its reservation, however slow the disk is. Further bodies could not be served
+ * either, and would only pile up until their clients are evicted. Confined to the
  * connection's event loop.
  */
 final class BodyAdmission {
@@ -43,6 +47,8 @@ final class BodyAdmission {
 
 	/** The bytes received since the last check. */
 	private long progressBytes;
+
+	private boolean keptUntilResponse;
 
 	BodyAdmission(ScheduledExecutorService loop, MemoryAccount account, long bytes) {
 		this.loop = loop;
@@ -79,6 +85,11 @@ final class BodyAdmission {
 		this.progressBytes += bytes;
 	}
 
+	/** Notes that the client has done its part, so it can no longer stall. */
+	void keepUntilResponse() {
+		this.keptUntilResponse = true;
+	}
+
 	/** Ends the reservation or the wait. Has no effect if called again. */
 	void release() {
 		this.onAdmitted = null;
@@ -100,6 +111,9 @@ final class BodyAdmission {
 	}
 
 	private void checkProgress(int seconds) {
+		if (this.keptUntilResponse) {
+			return;
+		}
 		boolean stalled = this.progressBytes < MIN_PROGRESS_BYTES;
 		if (stalled || seconds >= SLOW_SECONDS) {
 			this.reservation.budget().noteLostSecond();

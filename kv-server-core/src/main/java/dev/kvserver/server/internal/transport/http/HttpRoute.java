@@ -14,9 +14,17 @@ import dev.kvserver.server.extension.KvHttpResponse;
  * bodies are rejected with status 413
  * @param readsBody whether the handler is called when the head has arrived, and reads a
  * body of any length itself
+ * @param onlyAwaitsServer whether the response to a complete request only waits for the
+ * server's own work, and never for another client or for an event
  * @param handler the handler
  */
-public record HttpRoute(String method, String path, int maxBodyBytes, boolean readsBody, HttpHandler handler) {
+public record HttpRoute(String method, String path, int maxBodyBytes, boolean readsBody, boolean onlyAwaitsServer,
+		HttpHandler handler) {
+
+	/** Creates a route whose response may wait for any length of time. */
+	public HttpRoute(String method, String path, int maxBodyBytes, boolean readsBody, HttpHandler handler) {
+		this(method, path, maxBodyBytes, readsBody, false, handler);
+	}
 
 	/**
 	 * Creates a route with a handler that is called when the body is complete.
@@ -31,6 +39,11 @@ public record HttpRoute(String method, String path, int maxBodyBytes, boolean re
 
 	/** Matches all methods without a route of their own. */
 	static final String ANY = "*";
+
+	/** Returns a copy that {@link #onlyAwaitsServer()}. */
+	public HttpRoute awaitingOnlyServer() {
+		return new HttpRoute(this.method, this.path, this.maxBodyBytes, this.readsBody, true, this.handler);
+	}
 
 	/** A route with a fixed response, for any method and path. */
 	public static HttpRoute always(KvHttpResponse reply) {

@@ -138,6 +138,9 @@ final class RequestBody {
 		else if (isWanted() && !isTooLong()) {
 			copy(part);
 		}
+		if (last && this.admission != null && this.route.onlyAwaitsServer()) {
+			this.admission.keepUntilResponse();
+		}
 	}
 
 	/** What was collected; empty if the handler reads the body itself. */

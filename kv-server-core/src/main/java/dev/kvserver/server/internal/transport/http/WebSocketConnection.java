@@ -101,6 +101,9 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 	/** {@code null} unless a large message is being received or processed. */
 	private @Nullable BodyAdmission admission;
 
+	/** Whether the reply is still to come, and {@link HttpRoute#onlyAwaitsServer()}. */
+	private boolean awaitsServer;
+
 	private @Nullable Future<?> idleCheck;
 
 	/** Whether a message to the client lacks its final frame. */
@@ -121,6 +124,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 		this.channel = channel;
 		this.maxBytes = Math.max(1, route.maxBodyBytes());
 		this.streaming = route.readsBody();
+		this.awaitsServer = route.onlyAwaitsServer();
 		this.idleNanos = idleNanos;
 		this.account = account;
 		this.frames = new Frames(this.maxBytes);
@@ -187,6 +191,11 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 	private void onReply(@Nullable KvHttpResponse reply, @Nullable Throwable failure) {
 		this.onDisconnect = null;
 		this.silent = false;
+		if (this.awaitsServer) {
+			// A client that does not read its response must not keep the reservation.
+			this.awaitsServer = false;
+			endReservation();
+		}
 		if (reply == null) {
 			FAILURES.report("Failed to respond to a WebSocket", requireNonNull(failure));
 			close(WebSocketCloseStatus.INTERNAL_SERVER_ERROR);
@@ -242,6 +251,9 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 			this.silent = false;
 			this.received.add(this.message.concat(NEWLINE));
 			this.message = ByteString.EMPTY;
+			if (this.admission != null && this.awaitsServer) {
+				this.admission.keepUntilResponse();
+			}
 		}
 	}
 

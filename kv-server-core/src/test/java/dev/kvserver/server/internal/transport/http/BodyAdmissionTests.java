@@ -18,7 +18,10 @@ class BodyAdmissionTests {
 
 	private static final int BYTES = 100_000;
 
+	private final CompletableFuture<KvHttpResponse> synced = new CompletableFuture<>();
+
 	private final TestHttp1Connection connection = new TestHttp1Connection(
+			new HttpRoute("POST", "/sync", BYTES, (query) -> this.synced).awaitingOnlyServer(),
 			new HttpRoute("POST", "/put", BYTES,
 					(query) -> CompletableFuture.completedFuture(KvHttpResponse.text(200, "done"))),
 			new HttpRoute("POST", "/lock", BYTES, (query) -> new CompletableFuture<>()));
@@ -96,6 +99,26 @@ class BodyAdmissionTests {
 		assertThat(this.budget.bytes()).isZero();
 		assertThat(this.connection.isOpen()).isTrue();
 		assertThat(this.connection.memoryLimiter.bytes()).isGreaterThan(2 * BYTES);
+	}
+
+	@Test
+	void aCompleteBodyThatAwaitsTheServerKeepsItsReservationUntilTheResponse() {
+		post("/sync", BYTES, BYTES);
+		IntStream.range(0, 30).forEach((second) -> this.connection.advance(Duration.ofSeconds(1)));
+		assertThat(this.budget.bytes()).isEqualTo(2 * BYTES);
+		assertThat(this.budget.lostSeconds()).isZero();
+
+		this.synced.complete(KvHttpResponse.text(200, "done"));
+
+		assertThat(this.connection.responses()).contains("done");
+		assertThat(this.budget.bytes()).isZero();
+	}
+
+	@Test
+	void anIncompleteBodyDoesNotAwaitTheServer() {
+		post("/sync", BYTES, BYTES - 1);
+		IntStream.range(0, 2).forEach((second) -> this.connection.advance(Duration.ofSeconds(1)));
+		assertThat(this.budget.bytes()).isZero();
 	}
 
 	private String post(String path, int declaredBytes, int sentBytes) {
