@@ -45,6 +45,9 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
 	/** How often a call that a learner has refused is retried without a delay. */
 	private static final int MAX_MISDIRECTIONS = 10;
 
+	/** How often a call is retried that a change of users or roles has overtaken. */
+	private static final int MAX_AUTH_CHANGES = 3;
+
 	private final CompletableFuture<R> future = new CompletableFuture<>();
 
 	private final Context context = Context.current();
@@ -69,6 +72,8 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
 	private @Nullable R message;
 
 	private @Nullable Backoff backoff;
+
+	private int authChanges;
 
 	private int refusals;
 
@@ -150,6 +155,10 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
 		else if (Futures.failedWith(failure, EtcdError.NOT_SUPPORTED_FOR_LEARNER)) {
 			// Concurrent calls share the rotation, so a retry can reach the same member.
 			retry((++this.misdirections < MAX_MISDIRECTIONS) ? Duration.ZERO : ELECTION_POLL, failure);
+		}
+		else if (Futures.failedWith(failure, EtcdError.AUTH_OLD_REVISION) && ++this.authChanges <= MAX_AUTH_CHANGES) {
+			// Any user or role may have changed during the call, which has had no effect.
+			retry(Duration.ZERO, failure);
 		}
 		else if (isRepeatableRead(status) && ++this.failures < this.retries.readAttempts) {
 			if (this.backoff == null) {
