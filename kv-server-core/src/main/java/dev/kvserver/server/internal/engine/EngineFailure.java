@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.engine;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+import dev.kvserver.api.internal.Reasons;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.shared.failure.MembershipException;
@@ -129,7 +130,7 @@ public final class EngineFailure {
 		if (failure instanceof MembershipException || failure instanceof UnsupportedFormatException) {
 			return String.valueOf(failure.getMessage());
 		}
-		return (failure != null) ? this.thread + ": " + failure.getMessage() : "";
+		return (failure != null) ? this.thread + ": " + Reasons.of(failure) : "";
 	}
 
 }

@@ -4,6 +4,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
@@ -30,6 +31,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.internal.DirectorySync;
+import dev.kvserver.api.internal.FileChecks;
+import dev.kvserver.api.internal.Reasons;
 
 import static java.util.Objects.requireNonNull;
 
@@ -131,7 +134,7 @@ final class DirectoryStore implements BackupStore {
 		List<String> folders = new ArrayList<>();
 		try (DirectoryStream<Path> entries = Files.newDirectoryStream(this.root)) {
 			for (Path entry : entries) {
-				if (isFolder(entry)) {
+				if (FileChecks.isDirectory(entry)) {
 					folders.add(entry.getFileName().toString());
 				}
 			}
@@ -142,16 +145,6 @@ final class DirectoryStore implements BackupStore {
 		}
 		catch (IOException ex) {
 			throw failure("read", ex);
-		}
-	}
-
-	/** Unlike {@link Files#isDirectory}, this does not take a failure for a "no". */
-	private static boolean isFolder(Path path) throws IOException {
-		try {
-			return Files.readAttributes(path, BasicFileAttributes.class).isDirectory();
-		}
-		catch (NoSuchFileException ex) {
-			return false;
 		}
 	}
 
@@ -204,13 +197,29 @@ final class DirectoryStore implements BackupStore {
 	}
 
 	private void requireLocation() {
-		if (!Files.isDirectory(this.manifests)) {
+		if (!hasManifestFolder()) {
 			throw new BackupException(BackupException.Kind.INVALID,
 					("The directory %s is not a backup location, because it has no folder 'timelines'. "
 							+ "If its volume is missing, mount it. If this is a new location, "
 							+ "run \"mkdir -p '%s'\" as the user of the server")
 						.formatted(this.root, this.manifests.toString().replace("'", "'\\''")),
 					null);
+		}
+	}
+
+	private boolean hasManifestFolder() {
+		try {
+			return FileChecks.isDirectory(this.manifests);
+		}
+		catch (AccessDeniedException ex) {
+			throw new BackupException(BackupException.Kind.INVALID,
+					("The directory %s cannot be read: permission denied. Let the user '%s' enter it and the "
+							+ "directories above it, and read and write its content")
+						.formatted(this.root, System.getProperty("user.name")),
+					ex);
+		}
+		catch (IOException ex) {
+			throw failure("read", ex);
 		}
 	}
 
@@ -244,7 +253,7 @@ final class DirectoryStore implements BackupStore {
 
 	private BackupException failure(String action, IOException cause) {
 		return new BackupException(BackupException.Kind.UNAVAILABLE,
-				"The directory %s cannot be %s: %s".formatted(this.root, action, cause), cause);
+				"The directory %s cannot be %s: %s".formatted(this.root, action, Reasons.of(cause)), cause);
 	}
 
 	@Override

@@ -1,6 +1,5 @@
 package dev.kvserver.server.internal.engine.startup;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +20,7 @@ import dev.kvserver.server.internal.store.storage.CorruptionErrors;
 import dev.kvserver.server.internal.store.storage.DataDirectory;
 import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.store.storage.FileDisk;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
@@ -118,8 +118,8 @@ public class DirectoryOpener {
 	 */
 	private Opened restore(RestoreOptions source, Path path) {
 		Path wal = this.options.store().walDirectory();
-		if (Files.isDirectory(path)) {
-			DataDirectory.requireRestorable(this.disk, path, (wal != null && Files.isDirectory(wal)) ? wal : null);
+		if (FileDisk.isDirectory(path)) {
+			DataDirectory.requireRestorable(this.disk, path, (wal != null && FileDisk.isDirectory(wal)) ? wal : null);
 		}
 		try (DatabaseImport restored = DatabaseImport.open(source.from(), source.bumpRevision(), this.build)) {
 			List<InternalRaftRequest> unsaved = restored.unsaved();

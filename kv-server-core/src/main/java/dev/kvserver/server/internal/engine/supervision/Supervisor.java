@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.engine.supervision;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.api.internal.Reasons;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.internal.engine.DiskAlarm;
 import dev.kvserver.server.internal.engine.Engine;
@@ -268,7 +269,7 @@ public final class Supervisor implements Agent {
 			}
 		}
 		else {
-			this.reason = "reopening failed: " + failure;
+			this.reason = "reopening failed: " + Reasons.of(failure);
 			this.liveness.down();
 			logger.error("The KV server could not be reopened. This is tried again", failure);
 		}

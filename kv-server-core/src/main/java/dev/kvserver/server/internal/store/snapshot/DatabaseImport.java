@@ -18,6 +18,8 @@ import com.google.common.hash.HashingInputStream;
 import com.google.common.io.ByteStreams;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.kvserver.api.internal.FileChecks;
+import dev.kvserver.api.internal.Reasons;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.authpb.Role;
 import dev.kvserver.proto.authpb.User;
@@ -134,7 +136,7 @@ public final class DatabaseImport implements AutoCloseable {
 			throw new RestoreException("Cannot restore: " + ex.getMessage(), ex);
 		}
 		catch (IOException | UncheckedIOException ex) {
-			throw new RestoreException("%s cannot be restored: %s".formatted(path, ex), ex);
+			throw new RestoreException("%s cannot be restored: %s".formatted(path, Reasons.of(ex)), ex);
 		}
 	}
 
@@ -182,7 +184,7 @@ public final class DatabaseImport implements AutoCloseable {
 					SnapshotFormat.require(reader, path, build));
 			result.check();
 			Path log = log(path);
-			if (!hasDigest && Files.isDirectory(log)) {
+			if (!hasDigest && FileChecks.isDirectory(log)) {
 				result.readLog(log);
 			}
 			else if (!hasDigest) {

@@ -5,12 +5,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.NotDirectoryException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -22,7 +20,9 @@ import java.util.concurrent.locks.Lock;
 import java.util.stream.Stream;
 
 import dev.kvserver.api.internal.DirectorySync;
+import dev.kvserver.api.internal.FileChecks;
 import dev.kvserver.api.internal.OwnerOnly;
+import dev.kvserver.api.internal.Reasons;
 import dev.kvserver.server.failure.StorageException;
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +82,7 @@ public final class FileDisk implements Disk {
 			return files.sorted().toList();
 		}
 		catch (UncheckedIOException ex) {
-			throw new StorageException("listing the directory " + directory + " failed: " + ex.getMessage(), ex);
+			throw new StorageException("listing the directory " + directory + " failed: " + Reasons.of(ex), ex);
 		}
 		catch (IOException ex) {
 			throw failed("listing the directory " + directory, ex);
@@ -101,6 +101,11 @@ public final class FileDisk implements Disk {
 		catch (IOException ex) {
 			throw failed("looking for " + path, ex);
 		}
+	}
+
+	/** Unlike {@link Files#isDirectory}, this fails if it cannot tell. */
+	public static boolean isDirectory(Path path) {
+		return call("looking for " + path, () -> FileChecks.isDirectory(path));
 	}
 
 	@Override
@@ -168,19 +173,7 @@ public final class FileDisk implements Disk {
 	 * contains only the file name.
 	 */
 	static StorageException failed(String what, IOException ex) {
-		String why = ex.getMessage();
-		if (ex instanceof NoSuchFileException) {
-			why = "no such file or directory";
-		}
-		else if (ex instanceof FileAlreadyExistsException) {
-			why = "a file of that name exists";
-		}
-		else if (ex instanceof NotDirectoryException) {
-			why = "not a directory";
-		}
-		else if (ex instanceof AccessDeniedException) {
-			why = "permission denied";
-		}
+		String why = (ex instanceof FileSystemException named) ? Reasons.withoutFile(named) : Reasons.of(ex);
 		return new StorageException(what + " failed: " + why, ex);
 	}
 

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.stream.Stream;
 
+import dev.kvserver.api.internal.FileChecks;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.failure.StorageException;
@@ -60,7 +61,7 @@ public final class OfflineFiles {
 
 	private @Nullable Path logOf(Path data) {
 		Path separate = DataFile.SET_ASIDE.in(logDirectory()).resolve(name(data));
-		return Files.isDirectory(separate) ? separate : null;
+		return FileDisk.isDirectory(separate) ? separate : null;
 	}
 
 	public Path logDirectory() {
@@ -78,7 +79,7 @@ public final class OfflineFiles {
 	}
 
 	private static long sizeBytes(Path path) {
-		return Files.isDirectory(path) ? list(path).stream().mapToLong(OfflineFiles::sizeBytes).sum()
+		return FileDisk.isDirectory(path) ? list(path).stream().mapToLong(OfflineFiles::sizeBytes).sum()
 				: path.toFile().length();
 	}
 
@@ -121,7 +122,7 @@ public final class OfflineFiles {
 			if (Thread.currentThread().isInterrupted()) {
 				throw new CancellationException();
 			}
-			if (Files.isDirectory(file)) {
+			if (FileChecks.isDirectory(file)) {
 				copy(list(file), target.resolve(name(file)));
 			}
 			else {

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import com.google.common.base.Joiner;
 import com.google.common.base.Strings;
 import com.google.common.base.Throwables;
+import dev.kvserver.api.internal.Reasons;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
@@ -289,7 +290,7 @@ final class S3Store implements BackupStore {
 
 	private BackupException failure(String action, Exception cause) {
 		BackupException.Kind kind = BackupException.Kind.UNAVAILABLE;
-		String reason = Throwables.getRootCause(cause).toString();
+		String reason = Reasons.of(Throwables.getRootCause(cause));
 		if (cause instanceof S3Exception refusal) {
 			int status = refusal.statusCode();
 			reason = Joiner.on(", ")

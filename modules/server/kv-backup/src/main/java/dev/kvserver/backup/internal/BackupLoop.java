@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.api.internal.Reasons;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.backup.BackupException;
 import org.jspecify.annotations.Nullable;
@@ -130,7 +131,7 @@ final class BackupLoop {
 	}
 
 	private static String describe(Throwable failure) {
-		return String.valueOf(hasUserMessage(failure) ? failure.getMessage() : failure);
+		return hasUserMessage(failure) ? String.valueOf(failure.getMessage()) : Reasons.of(failure);
 	}
 
 	private static boolean hasUserMessage(Throwable failure) {

@@ -15,6 +15,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.DirectorySync;
+import dev.kvserver.api.internal.FileChecks;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.backup.BackupException;
 import dev.kvserver.backup.BackupKeys;
@@ -125,7 +126,7 @@ public final class Backups implements AutoCloseable {
 	 */
 	public RestoredState restore(RestorePoint point, Path target, boolean keepRevision) {
 		Path parent = target.toAbsolutePath().getParent();
-		if (Files.exists(target, LinkOption.NOFOLLOW_LINKS) || parent == null || !Files.isDirectory(parent)) {
+		if (Files.exists(target, LinkOption.NOFOLLOW_LINKS) || parent == null || !isDirectory(parent)) {
 			throw BackupException.invalid(target + " cannot be created: expected a new file in an existing directory");
 		}
 		Catalog catalog = catalogFor(point);
@@ -190,6 +191,15 @@ public final class Backups implements AutoCloseable {
 	 * Restores a state into a file. If the state replaces a catalog's timelines, its
 	 * revision is bumped above their revisions.
 	 */
+	private static boolean isDirectory(Path path) {
+		try {
+			return FileChecks.isDirectory(path);
+		}
+		catch (IOException ex) {
+			throw Workspace.unwritable(ex);
+		}
+	}
+
 	private RestoredState restore(Timeline timeline, RestorePoint point, @Nullable Catalog replaced, Path file,
 			Workspace workspace) throws IOException {
 		BackupChain chain = BackupChain.download(this.repository, timeline, point, workspace, this.progress);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
+import dev.kvserver.api.internal.Reasons;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,7 +72,7 @@ final class NewestBackup implements BackupDriver.Fetched {
 			throw failure(options, String.valueOf(ex.getMessage()), ex);
 		}
 		catch (IOException ex) {
-			throw failure(options, "The temporary files cannot be written: " + ex, ex);
+			throw failure(options, "The temporary files cannot be written: " + Reasons.of(ex), ex);
 		}
 	}
 

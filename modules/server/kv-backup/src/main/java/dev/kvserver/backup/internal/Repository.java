@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import com.github.luben.zstd.util.Native;
+import dev.kvserver.api.internal.Reasons;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.backup.BackupException;
 import dev.kvserver.backup.BackupKeys;
@@ -155,7 +156,7 @@ final class Repository implements AutoCloseable {
 
 	private BackupException unreadable(IOException cause) {
 		return new BackupException(BackupException.Kind.UNAVAILABLE,
-				"%s cannot be read: %s".formatted(this.location, cause), cause);
+				"%s cannot be read: %s".formatted(this.location, Reasons.of(cause)), cause);
 	}
 
 	/** Opens the content of a downloaded object. Reading fails if it was forged. */

@@ -11,6 +11,7 @@ import java.util.concurrent.CancellationException;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import dev.kvserver.api.internal.Reasons;
 import dev.kvserver.backup.BackupException;
 import dev.kvserver.server.internal.shared.backup.BackupOwner;
 import org.jspecify.annotations.Nullable;
@@ -93,7 +94,8 @@ final class Workspace implements AutoCloseable {
 
 	/** Returns the failure of a command whose temporary files cannot be written. */
 	static BackupException unwritable(IOException cause) {
-		return new BackupException(BackupException.Kind.INVALID, "A local file cannot be written: " + cause, cause);
+		return new BackupException(BackupException.Kind.INVALID, "A local file cannot be written: " + Reasons.of(cause),
+				cause);
 	}
 
 	/** Deletes the leftovers of an earlier process. */

@@ -3,13 +3,13 @@ package dev.kvserver.etcd.internal;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
+import dev.kvserver.api.internal.FileChecks;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.log.GoFiles;
 import dev.kvserver.server.KvDataDirectory;
@@ -76,7 +76,7 @@ final class DataCommand {
 		if (data.isEmpty()) {
 			throw new UsageException("set --data-dir or ETCD_DATA_DIR to the data directory");
 		}
-		if (!Files.isDirectory(Path.of(data))) {
+		if (!isDirectory(Path.of(data))) {
 			throw new FlagException("--data-dir: " + data + " is not a directory");
 		}
 		// With an explicit --data-dir, ignore the configured server's log directory.
@@ -84,7 +84,16 @@ final class DataCommand {
 				: this.arguments.ofServer(EtcdFlag.WAL_DIR);
 		EtcdDirectories named = new EtcdDirectories(Path.of(data).toAbsolutePath(),
 				log.isEmpty() ? null : Path.of(log));
-		return new KvDataDirectory(Files.isDirectory(named.member()) ? named.member() : named.directory(), named.log());
+		return new KvDataDirectory(isDirectory(named.member()) ? named.member() : named.directory(), named.log());
+	}
+
+	private static boolean isDirectory(Path path) throws FlagException {
+		try {
+			return FileChecks.isDirectory(path);
+		}
+		catch (IOException ex) {
+			throw new FlagException("--data-dir: " + GoFiles.cannotOpen(path.toString(), ex));
+		}
 	}
 
 	private static String list(KvDataDirectory directory) {

@@ -1,6 +1,7 @@
 package dev.kvserver.etcd.internal;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
@@ -10,8 +11,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 
+import dev.kvserver.api.internal.FileChecks;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
+import dev.kvserver.etcd.internal.log.GoFiles;
 import dev.kvserver.server.KvDataDirectory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -109,10 +112,10 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 					.log("found data of etcd");
 			}
 			// An interrupted import is repeated.
-			if (!Files.exists(database) || isImported()) {
+			if (!exists(database) || isImported()) {
 				return null;
 			}
-			if (Files.exists(member().resolve(COMPLETE))) {
+			if (exists(member().resolve(COMPLETE))) {
 				noteImport();
 				return null;
 			}
@@ -135,7 +138,7 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 	 * earlier import.
 	 */
 	private void keepEarlierFiles() throws IOException, FatalException {
-		if (!Files.exists(replaced())) {
+		if (!exists(replaced())) {
 			return;
 		}
 		if (!isImported()) {
@@ -145,7 +148,7 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 							+ " to another directory; the other one is then imported");
 		}
 		int number = 1;
-		while (Files.exists(this.directory.resolve(REPLACED + "." + number))) {
+		while (exists(this.directory.resolve(REPLACED + "." + number))) {
 			number++;
 		}
 		Files.move(replaced(), this.directory.resolve(REPLACED + "." + number));
@@ -184,17 +187,17 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 	}
 
 	private boolean isImported() {
-		return Files.exists(replaced().resolve(IMPORTED));
+		return exists(replaced().resolve(IMPORTED));
 	}
 
 	/** Whether there is data of an etcd that was not imported completely. */
 	boolean needsImport() {
-		return hasEtcdData() || (Files.exists(replaced().resolve(DATABASE)) && !isImported());
+		return hasEtcdData() || (exists(replaced().resolve(DATABASE)) && !isImported());
 	}
 
 	/** Whether the directory has the data of an etcd. */
 	boolean hasEtcdData() {
-		return Files.exists(member().resolve(DATABASE));
+		return exists(member().resolve(DATABASE));
 	}
 
 	/**
@@ -205,7 +208,7 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 	 */
 	void requireStandalone(boolean forced) throws FatalException {
 		Path database = member().resolve(DATABASE);
-		if (Files.exists(member().resolve(COMPLETE))) {
+		if (exists(member().resolve(COMPLETE))) {
 			throw new FatalException("the directory has data of this server and of an etcd", "error",
 					"move either 'snap' and 'wal', or all other files of " + member() + " to another directory");
 		}
@@ -223,7 +226,7 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 	 */
 	boolean belongsToRestoredCluster() {
 		return KvDataDirectory.belongsToRestoredCluster(member().resolve(DATABASE))
-				&& !Files.exists(member().resolve(COMPLETE));
+				&& !exists(member().resolve(COMPLETE));
 	}
 
 	/** The data of this server, which tells how it has run so far. */
@@ -247,7 +250,7 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 	}
 
 	private static List<Path> logOfEtcd(Path directory) throws IOException {
-		if (!Files.isDirectory(directory)) {
+		if (!FileChecks.isDirectory(directory)) {
 			return List.of();
 		}
 		try (Stream<Path> files = Files.list(directory)) {
@@ -256,14 +259,22 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 	}
 
 	private List<String> names() throws FatalException {
-		if (!Files.exists(this.directory)) {
-			return List.of();
-		}
-		try (Stream<Path> files = Files.list(this.directory)) {
+		try (Stream<Path> files = FileChecks.exists(this.directory) ? Files.list(this.directory) : Stream.empty()) {
 			return files.map((file) -> String.valueOf(file.getFileName())).sorted().toList();
 		}
 		catch (IOException ex) {
-			throw new FatalException("failed to list data directory", "error", ex.toString());
+			throw new FatalException("failed to list data directory", "error",
+					GoFiles.cannotOpen(this.directory.toString(), ex));
+		}
+	}
+
+	/** Fails if the path cannot be read, since unreadable data is not absent. */
+	private static boolean exists(Path path) {
+		try {
+			return FileChecks.exists(path);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(GoFiles.cannotOpen(path.toString(), ex), ex);
 		}
 	}
 

@@ -1,6 +1,7 @@
 package dev.kvserver.etcd.internal;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
@@ -93,7 +94,7 @@ final class EtcdImport {
 			release();
 			Files.move(this.directories.replaced(), member);
 		}
-		catch (IOException ex) {
+		catch (IOException | UncheckedIOException ex) {
 			logger.atError()
 				.addKeyValue("kept", this.directories.replaced())
 				.addKeyValue("error", ex.toString())

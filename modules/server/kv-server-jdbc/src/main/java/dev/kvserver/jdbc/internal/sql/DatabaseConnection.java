@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Reasons;
 import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.jdbc.internal.pool.DedicatedPool;
 import dev.kvserver.server.failure.StorageException;
@@ -265,7 +266,7 @@ public final class DatabaseConnection {
 
 	/** Wrapping drivers also report broken connections with unchecked exceptions. */
 	private static SQLException ofDriver(RuntimeException failure) {
-		return new SQLException("The driver has failed with " + failure, failure);
+		return new SQLException("The driver has failed: " + Reasons.of(failure), failure);
 	}
 
 	private Settings adjust(Connection connection) throws SQLException {

@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.api.internal.Reasons;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.internal.shared.backup.BackupDriver;
@@ -62,7 +63,7 @@ final class BackupFetch {
 		}
 		catch (Throwable ex) {
 			end(number, null, (ex instanceof RestoreException || ex instanceof UnsupportedFormatException)
-					? String.valueOf(ex.getMessage()) : ex.toString());
+					? String.valueOf(ex.getMessage()) : Reasons.of(ex));
 		}
 	}
 

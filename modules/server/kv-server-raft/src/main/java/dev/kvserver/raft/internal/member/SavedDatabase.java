@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
+import dev.kvserver.api.internal.Reasons;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.DiskFile;
@@ -69,7 +70,7 @@ final class SavedDatabase {
 			}
 		}
 		catch (IOException ex) {
-			throw new StorageException("copying " + from + " to " + to + " failed: " + ex, ex);
+			throw new StorageException("copying " + from + " to " + to + " failed: " + Reasons.of(ex), ex);
 		}
 		try (DiskFile file = this.disk.open(to)) {
 			file.force();

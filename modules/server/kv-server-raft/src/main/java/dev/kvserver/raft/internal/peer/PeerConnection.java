@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import com.google.protobuf.Empty;
 import com.google.protobuf.MessageLite;
+import dev.kvserver.api.internal.Reasons;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import io.grpc.Metadata;
 import org.jspecify.annotations.Nullable;
@@ -96,7 +97,7 @@ final class PeerConnection {
 		catch (Throwable ex) {
 			// There may be no memory for another thread.
 			this.bytes.addAndGet(-message.length);
-			callback.failed(PeerException.unreachable(ex.toString()));
+			callback.failed(PeerException.unreachable(Reasons.of(ex)));
 			return;
 		}
 		boolean prompt = streamType == StreamType.CONTROL && (kind == MessageKind.PROBE || kind == MessageKind.APPEND)

@@ -5,6 +5,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
 import com.google.common.base.Throwables;
+import dev.kvserver.api.internal.Reasons;
 import io.grpc.Status;
 
 /** Another member cannot be reached, or has not responded in time. */
@@ -44,7 +45,8 @@ final class PeerException extends Exception {
 		}
 		Throwable root = Throwables.getRootCause(cause);
 		boolean rejected = root instanceof SSLException && REJECTED.matcher(String.valueOf(root.getMessage())).find();
-		return rejected ? "remote error: tls: bad certificate; the log of that member has the reason" : root.toString();
+		return rejected ? "remote error: tls: bad certificate; the log of that member has the reason"
+				: Reasons.of(root);
 	}
 
 	boolean isTimeout() {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
+import dev.kvserver.api.internal.FileChecks;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
 import dev.kvserver.spring.boot.internal.config.StorePropertySource;
 import dev.kvserver.spring.boot.internal.embedded.DefaultSecret;
@@ -117,10 +118,10 @@ public final class EncryptionSecrets {
 	}
 
 	private static void addGenerated(List<String> secrets, Path file, boolean backups, Consumer<String> leftovers) {
-		if (!Files.exists(file)) {
-			return;
-		}
 		try {
+			if (!FileChecks.exists(file)) {
+				return;
+			}
 			String secret = ValueEncryption.requireStrong(Files.readString(file));
 			if (!secrets.contains(secret)) {
 				if (backups) {

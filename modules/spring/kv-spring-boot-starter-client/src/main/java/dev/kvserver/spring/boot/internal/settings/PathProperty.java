@@ -1,8 +1,12 @@
 package dev.kvserver.spring.boot.internal.settings;
 
+import dev.kvserver.api.internal.FileChecks;
+import dev.kvserver.api.internal.Reasons;
 import dev.kvserver.api.internal.SavedText;
 import java.io.File;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -101,9 +105,18 @@ public final class PathProperty {
 		return meant;
 	}
 
-	/** Whether a directory exists and is not empty. */
+	/**
+	 * Whether a directory exists and is not empty.
+	 * @throws IllegalArgumentException if it cannot be read, and so may have files
+	 */
 	public static boolean hasFiles(Path directory) {
-		return !ObjectUtils.isEmpty(directory.toFile().list());
+		try (Stream<Path> files = FileChecks.isDirectory(directory) ? Files.list(directory) : Stream.empty()) {
+			return files.findAny().isPresent();
+		}
+		catch (IOException ex) {
+			throw new IllegalArgumentException("The directory '" + directory + "' cannot be read: " + Reasons.of(ex),
+					ex);
+		}
 	}
 
 }
