@@ -61,12 +61,13 @@ class ArchitectureTests {
 			"engine.serving", "engine", "engine.embedded", "engine.startup", "engine.membership", "transport.gateway",
 			"transport.port", "transport.http2", "transport.http", "service.guard", "service.coordination",
 			"service.interceptor", "service.cluster", "service.maintenance", "service.lease", "service.kv",
-			"service.watch.grpc", "service.auth", "service.rpc", "service.watch", "replication.compact",
-			"replication.backup", "replication.consensus", "replication.apply", "replication.log", "store.snapshot",
-			"store.auth", "store.mvcc.browse", "store.mvcc", "store.mvcc.checkpoint", "store.mvcc.compaction",
-			"store.mvcc.view", "store.mvcc.index", "store.lease", "store.storage", "store.bolt", "store.key",
-			"support.tls", "extension", "options", "backup", "tls", "support.loop", "support.memory", "support.metrics",
-			"crypto", "support.proto", "report", "failure", "flags");
+			"service.quota", "service.watch.grpc", "service.auth", "service.rpc", "service.watch",
+			"replication.compact", "replication.backup", "replication.consensus", "replication.apply",
+			"replication.log", "store.snapshot", "store.auth", "store.mvcc.browse", "store.mvcc",
+			"store.mvcc.checkpoint", "store.mvcc.compaction", "store.mvcc.view", "store.mvcc.index", "store.lease",
+			"store.storage", "store.bolt", "store.key", "support.tls", "extension", "options", "backup", "tls",
+			"support.loop", "support.memory", "support.metrics", "crypto", "support.proto", "report", "failure",
+			"flags");
 
 	/**
 	 * Packages with replicated state, which must be the same on all members and after a

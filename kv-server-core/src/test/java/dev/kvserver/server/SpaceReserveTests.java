@@ -146,6 +146,17 @@ class SpaceReserveTests {
 		}
 	}
 
+	@Test
+	void logCountsTheLeases() {
+		try (KvServer server = open();
+				Logged log = new Logged("dev.kvserver.server.internal.service.kv.SpaceReporter")) {
+			IntStream.range(0, 30)
+				.forEach((lease) -> server.store().leaseGrant(Requests.leaseGrant(Duration.ofHours(1))).join());
+			fill(server.store(), "a/");
+			await("the warning").until(() -> String.join("\n", log.lines()).contains("It also has 30 leases with "));
+		}
+	}
+
 	private static KvServer open() {
 		return KvServer.open(KvServerOptions.builder()
 			.store(StoreOptions.builder().quotaBytes(QUOTA_BYTES).build())

@@ -3,6 +3,7 @@ package dev.kvserver.server.options;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 import dev.kvserver.api.KvOptions;
 import dev.kvserver.api.internal.Checks;
@@ -25,6 +26,11 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 
 	/** etcd's quota: 2 GiB. */
 	public static final long QUOTA_BYTES_DEFAULT = 2L << 30;
+
+	/**
+	 * Each key counts this much against the quota of its prefix, so less is a mistake.
+	 */
+	private static final long MIN_PREFIX_QUOTA_BYTES = 256;
 
 	/** Keeps the data in memory. */
 	public static final StoreOptions DEFAULTS = builder().build();
@@ -49,6 +55,7 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 		}
 		Checks.require(keyQuotaBytes() == 0 || database() != null, "keyQuotaBytes", keyQuotaBytes(),
 				"only together with database");
+		prefixQuotaBytes().forEach(StoreOptions::requireUsablePrefixQuota);
 		Checks.notNegative(blockCacheBytes(), "blockCacheBytes");
 		Checks.require(discardedBranches().stream().allMatch(EpochHistory.BRANCH.asMatchPredicate()),
 				"discardedBranches", discardedBranches(), "names from the log, such as 5f3a9c01d2e4b687-29");
@@ -61,6 +68,13 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 	private static void requireUsableQuota(long bytes, String name) {
 		Checks.require(bytes == 0 || bytes >= 1 << 20, name, bytes,
 				"at least 1MB; a number without a unit means bytes");
+	}
+
+	private static void requireUsablePrefixQuota(String pattern, long bytes) {
+		Checks.require(!pattern.isEmpty() && !pattern.replace("*/", "").contains("*"), "prefixQuotaBytes", pattern,
+				"a prefix with a slash after each star, such as tenants/*/");
+		Checks.require(bytes > MIN_PREFIX_QUOTA_BYTES, "prefixQuotaBytes", pattern + "=" + bytes,
+				"more than 256 bytes, or no key would fit; a number without a unit means bytes");
 	}
 
 	/** Returns a builder with the defaults. */
@@ -142,6 +156,23 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 	}
 
 	/**
+	 * The quotas of prefixes, in bytes. Default none. A client's write is rejected with
+	 * {@code PREFIX_FULL} if it would grow a prefix beyond its quota. The writes of the
+	 * application that embeds the server count, but are never rejected.
+	 * <p>
+	 * In a prefix, a star stands for everything up to the next slash, and each match has
+	 * a quota of its own. If several entries match the same prefix, the one with the
+	 * fewest stars applies, and among those the smallest. A key {@code quotas/<prefix>}
+	 * with a value such as {@code 20MB} overrides the size for one match.
+	 * <p>
+	 * A prefix counts its current keys and values, plus 256 bytes for each key. Puts of
+	 * up to 4 KB with a lease may exceed the quota by a sixteenth.
+	 */
+	public Map<String, Long> prefixQuotaBytes() {
+		return this.values.prefixQuotaBytes;
+	}
+
+	/**
 	 * The size of RocksDB's block cache, which is off-heap. The default is a sixteenth of
 	 * the maximum heap, up to 64 MiB.
 	 */
@@ -177,7 +208,7 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 		return Arrays.asList("dataDirectory", dataDirectory(), "walDirectory", walDirectory(), "restore", restore(),
 				"quotaBytes", quotaBytes(), "blockCacheBytes", blockCacheBytes(), "backup", backup(),
 				"discardedBranches", discardedBranches(), "database", database(), "copyDirectory", copyDirectory(),
-				"keyQuotaBytes", keyQuotaBytes());
+				"keyQuotaBytes", keyQuotaBytes(), "prefixQuotaBytes", prefixQuotaBytes());
 	}
 
 	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
@@ -196,6 +227,8 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 		private long quotaBytes;
 
 		private long keyQuotaBytes;
+
+		private Map<String, Long> prefixQuotaBytes = Map.of();
 
 		private long blockCacheBytes = MemoryPlan.blockCacheBytes();
 
@@ -245,6 +278,12 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 		/** Sets {@link StoreOptions#keyQuotaBytes()}. */
 		public Builder keyQuotaBytes(long value) {
 			this.keyQuotaBytes = value;
+			return this;
+		}
+
+		/** Sets {@link StoreOptions#prefixQuotaBytes()}. */
+		public Builder prefixQuotaBytes(Map<String, Long> value) {
+			this.prefixQuotaBytes = Map.copyOf(value);
 			return this;
 		}
 

@@ -146,6 +146,11 @@ public enum EtcdError {
 	 */
 	RESPONSE_TOO_LARGE(Status.Code.RESOURCE_EXHAUSTED, "kvserver: the response would be too large"),
 	/**
+	 * A write would grow a prefix beyond its quota, and was not applied. The text
+	 * continues with the prefix and its use. etcd has neither this limit nor this error.
+	 */
+	PREFIX_FULL(Status.Code.FAILED_PRECONDITION, "kvserver: the prefix is full"),
+	/**
 	 * A request was applied, but its response could not be created. etcd does not have
 	 * this error.
 	 */

@@ -128,9 +128,9 @@ public final class Engine implements AutoCloseable {
 		this.state.auth().onChange(this.watches::permissionsChanged);
 		this.watchThread.start();
 		this.space = SpaceLimits.of(opened, opener.disk().segmentBytes());
-		this.requests = new KvRequests(store, consensus.proposer(), this.replication.barrier(), this.headers, options,
-				this.space.quota(), opened.parts().apply().pacer(), resources.workers().readers(), resources.memory(),
-				this.auth.authorizer(), this.state.receipts());
+		this.requests = new KvRequests(store, this.state.lessor(), consensus.proposer(), this.replication.barrier(),
+				this.headers, options, this.space.quota(), opened.parts().apply().pacer(),
+				resources.workers().readers(), resources.memory(), this.auth.authorizer(), this.state.receipts());
 		if (options.earlyCompaction() || !(options.compactionPolicy() instanceof CompactionPolicy.None)) {
 			// The store does not record who has started a compaction. A compaction that a
 			// client has requested on another member, or before a restart, counts as

@@ -86,6 +86,11 @@ public final class EngineMetrics {
 		proposals();
 		store(options.store().quotaBytes());
 		watches();
+		if (!options.store().prefixQuotaBytes().isEmpty()) {
+			this.registry.counter("kvserver_prefix_quota_refusals_total",
+					"Writes that were refused because they would grow a prefix beyond its quota.",
+					engine.requests().prefixes().refusals()::value);
+		}
 		if (options.store().backup() != null) {
 			backups();
 		}

@@ -1,12 +1,14 @@
 package dev.kvserver.browser;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
 import com.deque.html.axecore.playwright.AxeBuilder;
+import com.google.protobuf.ByteString;
 import com.microsoft.playwright.Locator;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
@@ -154,6 +156,23 @@ class ApplicationTests {
 		expect(budget).containsText(Pattern.compile("B\\s+of [1-9]"));
 		expect(budget).containsText("0 evictions, 0 writes refused");
 		assertThat(new AxeBuilder(this.tab.page).analyze().getViolations()).isEmpty();
+	}
+
+	@Test
+	void overviewShowsTheQuotasOfPrefixes() {
+		try (ConfigurableApplicationContext shop = start("kv.server.store.prefix-quotas[t/*/]=10KB");
+				Tab other = open(shop)) {
+			for (char tenant = 'a'; tenant <= 'n'; tenant++) {
+				shop.getBean(KvServer.class)
+					.store()
+					.put("t/<" + tenant + ">/key", ByteString.copyFrom(new byte[tenant]), Duration.ofMinutes(1));
+			}
+			Locator quotas = other.logIn("alice").find(".quotas");
+			expect(quotas.locator(".gauges > div").first()).hasText(Pattern.compile("t/<n>/\\s+375 B\\s+of 10"));
+			quotas.getByText("2 more").click();
+			expect(quotas.getByText("t/<a>/")).isVisible();
+			assertThat(new AxeBuilder(other.page).analyze().getViolations()).isEmpty();
+		}
 	}
 
 	@Test

@@ -17,7 +17,7 @@ import static java.util.Objects.requireNonNull;
 /**
  * Converts failures to the gRPC status that clients receive. etcd implements these
  * services as a client of itself, so it passes on an error's message, but not its status
- * code.
+ * code. A full prefix keeps its code, since etcd does not have that error.
  */
 final class CoordinationStatuses {
 
@@ -29,9 +29,12 @@ final class CoordinationStatuses {
 	static StatusRuntimeException status(Throwable failure) {
 		Throwable cause = Futures.cause(failure);
 		if (cause instanceof EtcdException refusal) {
-			return ((refusal.error() == EtcdError.STOPPED) ? EtcdError.STOPPED.status()
-					: Status.UNKNOWN.withDescription(refusal.getMessage()))
-				.asRuntimeException();
+			Status status = switch (refusal.error()) {
+				case STOPPED -> EtcdError.STOPPED.status();
+				case PREFIX_FULL -> EtcdError.PREFIX_FULL.status().withDescription(refusal.text());
+				default -> Status.UNKNOWN.withDescription(refusal.getMessage());
+			};
+			return status.asRuntimeException();
 		}
 		if (cause instanceof CancellationException) {
 			return Status.CANCELLED.withDescription(cause.getMessage()).asRuntimeException();

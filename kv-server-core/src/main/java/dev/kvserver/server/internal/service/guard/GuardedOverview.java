@@ -57,6 +57,9 @@ final class GuardedOverview<Q, A> extends SimpleForwardingServerCall<Q, A> {
 		}
 		if (!this.readsAllKeys) {
 			overview.setKeyCount(UNKNOWN_COUNT).clearDataBytes();
+			if (overview.hasResources()) {
+				overview.getResourcesBuilder().clearPrefixQuotaCount().clearPrefixQuotas();
+			}
 			if (overview.hasApplication()) {
 				overview.getApplicationBuilder().getFeaturesBuilderList().forEach(Feature.Builder::clearNames);
 			}

@@ -29,11 +29,13 @@ import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.service.auth.Authorizer;
+import dev.kvserver.server.internal.service.quota.PrefixAdmission;
 import dev.kvserver.server.internal.service.rpc.LargeResponses;
 import dev.kvserver.server.internal.service.rpc.RequestStep;
 import dev.kvserver.server.internal.service.rpc.ResponseHeaders;
 import dev.kvserver.server.internal.store.auth.AuthInfo;
 import dev.kvserver.server.internal.store.auth.Credentials;
+import dev.kvserver.server.internal.store.lease.Lessor;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.view.RangeSize;
 import dev.kvserver.server.internal.store.mvcc.view.StoreView;
@@ -95,6 +97,7 @@ public final class KvRequests {
 	/**
 	 * Creates an instance for callers without credentials; see {@link #as}.
 	 * @param store the store to read
+	 * @param lessor the leases of the store
 	 * @param proposer adds requests to the log
 	 * @param barrier makes reads linearizable
 	 * @param headers creates response headers
@@ -106,7 +109,7 @@ public final class KvRequests {
 	 * @param authorizer checks permissions
 	 * @param receipts knows the outcomes of recent transactions
 	 */
-	public KvRequests(MvccStore store, Proposer proposer, ReadBarrier barrier, ResponseHeaders headers,
+	public KvRequests(MvccStore store, Lessor lessor, Proposer proposer, ReadBarrier barrier, ResponseHeaders headers,
 			KvServerOptions options, SpaceQuota quota, CompactionPacer pacer, Executor readers, MemoryBudget memory,
 			Authorizer authorizer, Receipts receipts) {
 		this.store = store;
@@ -119,7 +122,7 @@ public final class KvRequests {
 		this.readers = readers;
 		this.large = new LargeResponses(memory, readers);
 		this.writes = new KvWrites(store, proposer, barrier, options, quota, pacer, readers, memory, authorizer);
-		this.space = new SpaceReporter(store, quota, options, readers);
+		this.space = new SpaceReporter(store, lessor, quota, options, readers);
 		quota.onShortage(this.space::warn);
 		this.authorizer = authorizer;
 		this.traffic = new TrafficSampler(options.clock());
@@ -166,6 +169,14 @@ public final class KvRequests {
 	 */
 	public TrafficSampler traffic() {
 		return this.traffic;
+	}
+
+	/**
+	 * Returns the check of the quotas of prefixes.
+	 * @return the same object for each caller
+	 */
+	public PrefixAdmission prefixes() {
+		return this.writes.prefixes();
 	}
 
 	/**

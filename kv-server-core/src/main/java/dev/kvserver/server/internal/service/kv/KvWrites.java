@@ -16,6 +16,8 @@ import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.service.auth.Authorizer;
+import dev.kvserver.server.internal.service.quota.PrefixAdmission;
+import dev.kvserver.server.internal.service.quota.PrefixQuotas;
 import dev.kvserver.server.internal.service.rpc.LargeResponses;
 import dev.kvserver.server.internal.service.rpc.RequestStep;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
@@ -35,6 +37,8 @@ import static java.util.Objects.requireNonNull;
  * <ol>
  * <li>check the quota, validate the request and check the permissions, in the same order
  * as etcd;</li>
+ * <li>check the quotas of prefixes ({@link PrefixAdmission}), unless the application
+ * itself writes;</li>
  * <li>wait for a turn in {@link ExpensiveTxns} if the write visits many keys;</li>
  * <li>wait for memory for the response ({@link LargeResponses});</li>
  * <li>wait for room in the {@link WriteWindow}, and check the quota again, this time
@@ -60,6 +64,8 @@ final class KvWrites {
 
 	private final SpaceQuota quota;
 
+	private final PrefixAdmission prefixes;
+
 	private final Executor readers;
 
 	private final RequestChecks checks;
@@ -81,6 +87,8 @@ final class KvWrites {
 		this.barrier = barrier;
 		this.authorizer = authorizer;
 		this.quota = quota;
+		this.prefixes = new PrefixAdmission(new PrefixQuotas(options.store().prefixQuotaBytes()), store, barrier,
+				readers);
 		this.readers = readers;
 		this.checks = new RequestChecks(options.maxTxnOps());
 		this.large = new LargeResponses(memory, readers);
@@ -88,6 +96,10 @@ final class KvWrites {
 		this.window = new WriteWindow(quota, pacer, MemoryPlan.of(options).bytes(MemoryShare.PROPOSALS));
 		this.maxValueBytes = options.port().maxRequestBytes();
 		this.copyMemoryBytes = memory.maxBytes() / MEMORY_PER_COPIED_BYTE;
+	}
+
+	PrefixAdmission prefixes() {
+		return this.prefixes;
 	}
 
 	/**
@@ -117,8 +129,18 @@ final class KvWrites {
 			if (cost.copies() > 1) {
 				request.getHeaderBuilder().setMaxCopiedBytes(maxCopiedBytes());
 			}
-			awaitTurn(request.build(), cost, completion);
+			checkPrefixes(request.build(), caller, cost, completion);
 		});
+	}
+
+	private void checkPrefixes(InternalRaftRequest request, Credentials caller, RequestCost cost,
+			Completion completion) {
+		if (caller.isEmbedded() || this.prefixes.quotas().isEmpty()) {
+			awaitTurn(request, cost, completion);
+		}
+		else {
+			this.prefixes.admit(request, completion, (counted) -> awaitTurn(request, cost, counted));
+		}
 	}
 
 	/**

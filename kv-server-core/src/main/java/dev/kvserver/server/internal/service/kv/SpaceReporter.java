@@ -12,6 +12,7 @@ import dev.kvserver.proto.extensionpb.SpaceLimit;
 import dev.kvserver.proto.extensionpb.SpaceReport;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.store.key.KeyRange;
+import dev.kvserver.server.internal.store.lease.Lessor;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.browse.LargestPrefixes;
 import dev.kvserver.server.internal.store.mvcc.index.HistorySize;
@@ -39,6 +40,8 @@ final class SpaceReporter {
 
 	private final MvccStore store;
 
+	private final Lessor lessor;
+
 	private final SpaceQuota quota;
 
 	private final boolean compactsEarly;
@@ -47,8 +50,9 @@ final class SpaceReporter {
 
 	private final LogLimit warnings;
 
-	SpaceReporter(MvccStore store, SpaceQuota quota, KvServerOptions options, Executor readers) {
+	SpaceReporter(MvccStore store, Lessor lessor, SpaceQuota quota, KvServerOptions options, Executor readers) {
 		this.store = store;
+		this.lessor = lessor;
 		this.quota = quota;
 		this.compactsEarly = options.earlyCompaction();
 		this.readers = readers;
@@ -116,20 +120,26 @@ final class SpaceReporter {
 	}
 
 	/**
-	 * Logs a warning that lists the largest prefixes. The warning is logged on another
-	 * thread, at most once a minute.
+	 * Logs a warning that lists the largest prefixes and counts the leases. The warning
+	 * is logged on another thread, at most once a minute.
 	 */
 	void warn() {
 		if (this.warnings.admit() < 0) {
 			return;
 		}
 		try {
-			this.readers
-				.execute(() -> logger.warn("The store is short of space. {}", LargestPrefixes.describe(this.store)));
+			this.readers.execute(() -> logger.warn("The store is short of space. {}. {}",
+					LargestPrefixes.describe(this.store), describeLeases()));
 		}
 		catch (RejectedExecutionException ex) {
 			logger.warn("The store is short of space");
 		}
+	}
+
+	private String describeLeases() {
+		int count = this.lessor.count();
+		return "It also has " + count + ((count == 1) ? " lease" : " leases") + " with "
+				+ (this.lessor.heapBytes() >> 10) + " KB";
 	}
 
 }

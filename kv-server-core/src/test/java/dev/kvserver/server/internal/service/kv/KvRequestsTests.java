@@ -36,6 +36,7 @@ import dev.kvserver.server.internal.service.auth.Authorizer;
 import dev.kvserver.server.internal.service.rpc.ResponseHeaders;
 import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.TokenProvider;
+import dev.kvserver.server.internal.store.lease.Lessor;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.WriteTxn;
 import dev.kvserver.server.internal.store.storage.RocksOptions;
@@ -217,7 +218,7 @@ class KvRequestsTests {
 
 	private KvRequests requests(Executor readers) {
 		MvccStore store = Fixtures.openStore(this.storage, Fixtures.MVCC_OPTIONS);
-		return new KvRequests(store, (request, completion) -> this.proposed.add(completion),
+		return new KvRequests(store, new Lessor(1, false), (request, completion) -> this.proposed.add(completion),
 				new ReadBarrier(ReadBarrier.Reader::ready),
 				new ResponseHeaders(1, 2, () -> store.view().revision(), () -> 3), KvServerOptions.builder().build(),
 				new SpaceQuota(-1, () -> 0, () -> {

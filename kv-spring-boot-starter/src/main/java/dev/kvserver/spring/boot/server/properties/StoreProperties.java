@@ -3,7 +3,10 @@ package dev.kvserver.spring.boot.server.properties;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 import dev.kvserver.server.options.KvDatabase;
 import dev.kvserver.server.options.RestoreOptions;
@@ -109,6 +112,14 @@ public class StoreProperties {
 	 * Each instance must be able to hold that much data.
 	 */
 	private @Nullable DataSize quota;
+
+	/**
+	 * Maximum size of the keys with a prefix, by that prefix in brackets, as in
+	 * '[logs/]'. A star stands for everything up to the next slash, and each match has a
+	 * quota of its own. A client's write is rejected if it would grow a prefix beyond its
+	 * quota.
+	 */
+	private Map<String, DataSize> prefixQuotas = new LinkedHashMap<>();
 
 	/**
 	 * When to sync writes to disk (etcd: --unsafe-no-fsync). With 'interval', a power
@@ -225,6 +236,14 @@ public class StoreProperties {
 		this.quota = quota;
 	}
 
+	public Map<String, DataSize> getPrefixQuotas() {
+		return this.prefixQuotas;
+	}
+
+	public void setPrefixQuotas(Map<String, DataSize> prefixQuotas) {
+		this.prefixQuotas = prefixQuotas;
+	}
+
 	public Fsync getFsync() {
 		return this.fsync;
 	}
@@ -259,6 +278,7 @@ public class StoreProperties {
 			.of("kv.server.store", StoreOptions.builder().database(database))
 			.set("block-cache-size", this.blockCacheSize, (options, size) -> options.blockCacheBytes(size.toBytes()))
 			.set("discard-history", this.discardHistory, StoreOptions.Builder::discardedBranches)
+			.set("prefix-quotas", this.prefixQuotas, (options, sizes) -> options.prefixQuotaBytes(bytes(sizes)))
 			.set("quota", this.quota, StoreProperties::quota);
 		if (this.type == StoreType.MEMORY) {
 			return mapper.get().build();
@@ -287,6 +307,12 @@ public class StoreProperties {
 				"It must be at least 64KB, or 1MB in a database. A number without a unit means bytes, "
 						+ "so add one, as in '100MB'");
 		return options.quotaBytes(size.toBytes());
+	}
+
+	private static Map<String, Long> bytes(Map<String, DataSize> sizes) {
+		return sizes.entrySet()
+			.stream()
+			.collect(Collectors.toMap(Map.Entry::getKey, (size) -> size.getValue().toBytes()));
 	}
 
 	private static StoreOptions.Builder restore(StoreOptions.Builder options, String path) {

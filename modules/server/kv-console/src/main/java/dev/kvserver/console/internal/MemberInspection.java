@@ -155,7 +155,7 @@ final class MemberInspection {
 		Runtime runtime = Runtime.getRuntime();
 		// The quota for the keys, if there is one. The other gauge shows the whole quota.
 		HeapQuota.Limit limit = this.engine.heap().highest((each) -> each.holdsValues() ? 0 : 1);
-		return Resources.newBuilder()
+		return PrefixQuotaListing.read(this.engine.requests().prefixes().quotas(), this.engine.store())
 			.setDatabaseBytes(space.size())
 			.setInUseBytes(space.inUse())
 			.setHistoryBytes(this.engine.store().historySize().obsoleteBytes())

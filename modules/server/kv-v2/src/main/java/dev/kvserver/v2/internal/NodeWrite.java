@@ -269,10 +269,11 @@ final class NodeWrite {
 			return commitWithParents(required.clone(), path, meta);
 		}
 		catch (StatusRuntimeException ex) {
-			if (!this.action.deletes() || this.above.isEmpty() || !UserCalls.is(ex, EtcdError.NO_SPACE)) {
+			boolean full = UserCalls.is(ex, EtcdError.NO_SPACE) || UserCalls.isPrefixFull(ex);
+			if (!this.action.deletes() || this.above.isEmpty() || !full) {
 				throw ex;
 			}
-			// A full store has no room for the metadata of the deletion.
+			// A full store or prefix has no room for the metadata of the deletion.
 			return this.caller.txn(required.addSuccess(this.layout.delete(path + '\0', path + '\1')).build());
 		}
 	}

@@ -85,6 +85,11 @@ final class UserCalls {
 		}
 	}
 
+	/** The text of this error continues with the prefix. */
+	static boolean isPrefixFull(StatusRuntimeException failure) {
+		return text(failure).startsWith(EtcdError.PREFIX_FULL.text());
+	}
+
 	static boolean isTooLarge(StatusRuntimeException failure) {
 		return is(failure, EtcdError.REQUEST_TOO_LARGE, EtcdError.TOO_MANY_OPS);
 	}
@@ -97,6 +102,9 @@ final class UserCalls {
 	static int httpStatus(StatusRuntimeException failure) {
 		if (is(failure, EtcdError.TOO_MANY_REQUESTS)) {
 			return 429;
+		}
+		if (isPrefixFull(failure)) {
+			return 400;
 		}
 		if (Stream.of("etcdserver:", "kvserver:").anyMatch(text(failure)::startsWith)) {
 			return 500;

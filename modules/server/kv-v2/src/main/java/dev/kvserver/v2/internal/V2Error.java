@@ -42,6 +42,9 @@ enum V2Error {
 	/** etcd has no code for it, and clients only know those of etcd. */
 	TOO_MANY_REQUESTS(300, 429, "Too Many Requests"),
 
+	/** etcd has no code for it either. Its status keeps clients from trying again. */
+	PREFIX_FULL(300, 400, "The prefix is full"),
+
 	INDEX_CLEARED(401, 400, "The event in requested index is outdated and cleared");
 
 	/** A cause can quote values of any size. */
@@ -65,7 +68,7 @@ enum V2Error {
 			return UNAUTHORIZED.of("Insufficient credentials", 0);
 		}
 		V2Error error = switch (UserCalls.httpStatus(failure)) {
-			case 400 -> INVALID_FIELD;
+			case 400 -> UserCalls.isPrefixFull(failure) ? PREFIX_FULL : INVALID_FIELD;
 			case 429 -> TOO_MANY_REQUESTS;
 			default -> UserCalls.isTooLarge(failure) ? INVALID_FORM : INTERNAL;
 		};

@@ -11,7 +11,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
@@ -170,7 +169,7 @@ final class CacheWriter {
 				// A full store rejects the announcement. Still delete values to free
 				// space.
 				CompletableFuture<Boolean> failed = CompletableFuture.failedFuture(failure);
-				return (this.shared != null && Futures.failedWith(failure, EtcdError.NO_SPACE))
+				return (this.shared != null && CallFailures.isFull(failure))
 						? sender.submit(Write.of(deletions).idempotent()).thenCompose((deleted) -> failed) : failed;
 			});
 	}
@@ -282,7 +281,7 @@ final class CacheWriter {
 					return sendLocalPut(change, author, miss).<@Nullable Written>thenApply((evicted) -> null);
 				}
 				return (failure.getCause() instanceof KvException ex
-						&& (ex instanceof OverBudgetException || mayBeTooLarge(ex)))
+						&& (OverBudgetException.isOutOfSpace(ex) || mayBeTooLarge(ex)))
 								? sendLocalPut(change, author, miss)
 								: CompletableFuture.<@Nullable Written>failedFuture(failure);
 			});

@@ -114,6 +114,8 @@ enum KvMeter {
 	LIVE_RATIO(GAUGE, "kv.store.live.ratio", "kvserver_store_live_ratio",
 			"Part of the capacity that the data takes without its history; 1 is a full store."),
 	QUOTA(GAUGE, "kv.store.quota", "bytes", "etcd_server_quota_backend_bytes", "Maximum size of the data."),
+	PREFIX_REFUSALS(COUNTER, "kv.store.prefix.refusals", "kvserver_prefix_quota_refusals_total",
+			"Writes that were refused because their prefix was full. Only with quotas for prefixes."),
 	KEYS(GAUGE, "kv.store.keys", "etcd_debugging_mvcc_keys_total", "Number of keys."),
 	REVISION(GAUGE, "kv.store.revision", "etcd_debugging_mvcc_current_revision", "Current revision."),
 	COMPACTED(GAUGE, "kv.store.revision.compacted", "etcd_debugging_mvcc_compact_revision",
@@ -307,7 +309,7 @@ enum KvMeter {
 	boolean existsBeforeUse() {
 		return switch (this) {
 			case LEADER_CHANGES, FAILED, BACKUP_FAILURES, PUTS, DELETES, RANGES, TXNS, EVENTS, LEASES_GRANTED,
-					LEASES_RENEWED, LEASES_EXPIRED, RECEIVED, SENT ->
+					LEASES_RENEWED, LEASES_EXPIRED, RECEIVED, SENT, PREFIX_REFUSALS ->
 				true;
 			default -> this.kind.isGauge() || this.kind == Kind.TOTAL;
 		};

@@ -186,7 +186,11 @@ public final class IsolationDefaults {
 		StoreProperties properties = KvBindHandler.bindOrCreate(Binder.get(environment), "kv.server.store",
 				StoreProperties.class);
 		StoreOptions test = properties.options(properties.excludesDatabase() ? null : bean.database());
-		return test.toBuilder().quotaBytes(bean.quotaBytes()).blockCacheBytes(bean.blockCacheBytes()).build();
+		return test.toBuilder()
+			.quotaBytes(bean.quotaBytes())
+			.prefixQuotaBytes(bean.prefixQuotaBytes())
+			.blockCacheBytes(bean.blockCacheBytes())
+			.build();
 	}
 
 	/**

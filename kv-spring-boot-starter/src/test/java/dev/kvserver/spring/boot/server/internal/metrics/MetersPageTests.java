@@ -53,7 +53,7 @@ class MetersPageTests {
 						KvClientMetricsAutoConfiguration.class, MetricsAutoConfiguration.class,
 						JvmMetricsAutoConfiguration.class, SystemMetricsAutoConfiguration.class))
 		.withBean(SimpleMeterRegistry.class)
-		.withPropertyValues("kv.server.http.metrics-level=extensive");
+		.withPropertyValues("kv.server.http.metrics-level=extensive", "kv.server.store.prefix-quotas[tenants/*/]=1MB");
 
 	@Test
 	@EnabledOnOs(OS.LINUX)

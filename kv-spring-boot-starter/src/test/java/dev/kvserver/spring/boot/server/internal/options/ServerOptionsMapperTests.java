@@ -61,7 +61,7 @@ class ServerOptionsMapperTests {
 			"kv.cluster.discovery-srv", "kv.cluster.discovery-srv-name", "kv.cluster.secret",
 			"kv.cluster.previous-secret", "kv.cluster.insecure", "kv.cluster.tls.skip-client-san-verification",
 			"kv.server.auth.enabled", "kv.server.auth.users", "kv.server.auth.roles", "kv.server.v2.enabled",
-			"kv.server.v2.prefix", "management.endpoint.kvjobs.access");
+			"kv.server.v2.prefix", "kv.server.store.prefix-quotas", "management.endpoint.kvjobs.access");
 
 	/** Members have the same TLS properties as clients. */
 	private static final String TLS = "kv.server.tls.";

@@ -1,8 +1,8 @@
 package dev.kvserver.client.internal.budget;
 
-import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.client.internal.call.CallFailures;
 import io.grpc.Status;
 
 /** An entry was not written, to protect the store. A web request gets 503. */
@@ -14,10 +14,12 @@ public final class OverBudgetException extends KvException {
 		super(Status.Code.UNAVAILABLE, message, null);
 	}
 
-	/** Whether a write failed because its budget or the whole store has no room. */
+	/**
+	 * Whether a write failed because its budget, its prefix or the whole store has no
+	 * room.
+	 */
 	public static boolean isOutOfSpace(Throwable failure) {
-		return Futures.unwrap(failure) instanceof OverBudgetException
-				|| Futures.failedWith(failure, EtcdError.NO_SPACE);
+		return Futures.unwrap(failure) instanceof OverBudgetException || CallFailures.isFull(failure);
 	}
 
 	@Override

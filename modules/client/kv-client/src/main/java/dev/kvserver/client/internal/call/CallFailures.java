@@ -70,6 +70,9 @@ public final class CallFailures {
 		if (error != null) {
 			return error.exception();
 		}
+		if (text != null && text.startsWith(EtcdError.PREFIX_FULL.text())) {
+			return EtcdError.PREFIX_FULL.exception(text);
+		}
 		if (PROPOSAL_DROPPED.equals(text)) {
 			// Like this error, it proves that no leader has accepted the write.
 			return EtcdError.NO_LEADER.exception(text);
@@ -134,7 +137,12 @@ public final class CallFailures {
 
 	/** Whether a call has failed because the store is down or full (status 503). */
 	public static boolean isUnavailableOrFull(Throwable failure) {
-		return isUnavailable(failure) || (failure instanceof EtcdException etcd && etcd.error() == EtcdError.NO_SPACE);
+		return isUnavailable(failure) || (failure instanceof EtcdException && isFull(failure));
+	}
+
+	/** Whether a write was rejected because the store or the key's prefix is full. */
+	public static boolean isFull(Throwable failure) {
+		return Futures.failedWith(failure, EtcdError.NO_SPACE) || Futures.failedWith(failure, EtcdError.PREFIX_FULL);
 	}
 
 	/**

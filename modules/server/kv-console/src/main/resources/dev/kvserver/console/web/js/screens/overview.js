@@ -30,6 +30,9 @@ const INSTANCE_COLUMNS = ['Name', 'Role', 'Release', 'Clients', 'Id'];
 /** A longer value of a tile gets smaller letters, and wraps if that is not enough. */
 const MAX_LARGE_CHARACTERS = 8;
 
+/** Further prefixes with a quota are folded away. */
+const MAX_OPEN_QUOTAS = 12;
+
 class Overview extends Screen {
 	render() {
 		const { overview } = session;
@@ -50,6 +53,7 @@ class Overview extends Screen {
 				: card('Members', table(MEMBER_COLUMNS, positions(overview)))}
 			${overview.settings ? card('Settings', settingsFacts(overview)) : nothing}
 			${overview.resources ? card('Space', space(overview.resources)) : nothing}
+			${overview.resources?.prefix_quotas ? card('Prefix quotas', prefixQuotas(overview.resources)) : nothing}
 			${overview.application?.budgets ? card('Budgets', budgets(overview.application.budgets)) : nothing}
 			${overview.backup ? backupCard(overview) : nothing}`;
 	}
@@ -221,6 +225,26 @@ function toneOf(share) {
 		return 'bad';
 	}
 	return share > 0.75 ? 'warn' : '';
+}
+
+function prefixQuotas({ prefix_quotas: quotas, prefix_quota_count: total }) {
+	const gauges = (some) => html`<div class="gauges budgets">${some.map(quotaGauge)}</div>`;
+	const folded = quotas.slice(MAX_OPEN_QUOTAS);
+	return html`<div class="quotas">${gauges(quotas.slice(0, MAX_OPEN_QUOTAS))}
+		${folded.length ? html`<details><summary class="more">${integer(folded.length)} more</summary>
+			${gauges(folded)}</details>` : nothing}
+		<p class="more">${total > quotas.length ? `These are the fullest of ${integer(total)} prefixes.` : nothing}
+			Clients cannot grow a prefix that is full. To change its quota, put a size such as <code>20MB</code> into
+			the key <code>quotas/&lt;prefix&gt;</code>.</p></div>`;
+}
+
+function quotaGauge({ prefix, used_bytes: bytes, limit_bytes: maxBytes = 0 }) {
+	const share = Math.min(1, bytes / maxBytes);
+	return html`<div>
+		<a class="key" href=${link('keys', { prefix })}>${keyText(prefix)}</a>
+		<span><b>${size(bytes)}</b> <small>of ${size(maxBytes)}</small></span>
+		${bar(share, toneOf(share))}
+	</div>`;
 }
 
 function budgets(all) {

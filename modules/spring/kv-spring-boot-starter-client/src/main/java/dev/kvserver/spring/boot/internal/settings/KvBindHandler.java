@@ -224,7 +224,7 @@ public final class KvBindHandler extends AbstractBindHandler {
 		for (Object key : List.copyOf(entries.keySet())) {
 			String plain = KnownProperties.plain(key.toString());
 			Object entry = entries.get(key);
-			if (entry != null && !(entry instanceof String) && !plain.equals(key) && entries.remove(plain) != null) {
+			if (entry != null && !isValue(entry.getClass()) && !plain.equals(key) && entries.remove(plain) != null) {
 				binder.bind(name.append("[" + plain + "]"), Bindable.ofInstance(entry),
 						new KvBindHandler(DEFAULT, true, null));
 			}
