@@ -16,8 +16,8 @@ import dev.kvserver.server.internal.service.interceptor.RateLimit;
 
 /**
  * The built-in interceptors, for {@link KvServerExtensions#interceptors()}. They are
- * thread-safe, and all but {@link #guard} are
- * {@linkplain KvServerInterceptor#isNonBlocking() non-blocking}.
+ * thread-safe and {@linkplain KvServerInterceptor#isNonBlocking() non-blocking}, except
+ * for a {@link #guard} that may block.
  */
 public final class KvInterceptors {
 

@@ -1,7 +1,6 @@
 package dev.kvserver.server.extension;
 
 import java.util.List;
-import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 
@@ -13,8 +12,9 @@ import com.google.protobuf.ByteString;
  * checks.
  * <p>
  * The calling user and the keys attached to a lease are looked up when they are first
- * needed. The lookup can block. If the token is invalid or there is no leader, the lookup
- * throws a {@link dev.kvserver.api.KvException}, which fails the call. Not thread-safe.
+ * needed. The lookup can block, but never on a thread of the server. If the token is
+ * invalid or there is no leader, the lookup throws a
+ * {@link dev.kvserver.api.KvException}, which fails the call. Not thread-safe.
  */
 public interface KvEffect {
 
@@ -79,7 +79,7 @@ public interface KvEffect {
 	 * prefix
 	 */
 	default boolean reads(String prefix) {
-		return overlaps(prefix, Operation.READ);
+		return overlaps(ByteString.copyFromUtf8(prefix), Operation.READ);
 	}
 
 	/**
@@ -90,12 +90,19 @@ public interface KvEffect {
 	 * prefix
 	 */
 	default boolean writes(String prefix) {
-		return overlaps(prefix, Operation.PUT, Operation.DELETE, Operation.ATTACH, Operation.USE_LEASE);
+		return overlaps(ByteString.copyFromUtf8(prefix), Operation.PUT, Operation.DELETE, Operation.ATTACH,
+				Operation.USE_LEASE);
 	}
 
-	private boolean overlaps(String prefix, Operation... operations) {
-		ByteString bytes = ByteString.copyFromUtf8(prefix);
-		return ranges(Stream.of(operations)).anyMatch((range) -> range.overlaps(bytes));
+	private boolean overlaps(ByteString prefix, Operation... operations) {
+		for (Operation operation : operations) {
+			for (KvKeyRange range : ranges(operation)) {
+				if (range.overlaps(prefix)) {
+					return true;
+				}
+			}
+		}
+		return false;
 	}
 
 	/**
@@ -106,13 +113,26 @@ public interface KvEffect {
 	 * as a lease grant
 	 */
 	default boolean isWithin(String... prefixes) {
-		List<ByteString> allowed = Stream.of(prefixes).map(ByteString::copyFromUtf8).toList();
-		return !isAdministrative() && ranges(Stream.of(Operation.values()))
-			.allMatch((range) -> allowed.stream().anyMatch(range::isWithin));
+		if (isAdministrative()) {
+			return false;
+		}
+		for (Operation operation : Operation.values()) {
+			for (KvKeyRange range : ranges(operation)) {
+				if (!isWithinAny(range, prefixes)) {
+					return false;
+				}
+			}
+		}
+		return true;
 	}
 
-	private Stream<KvKeyRange> ranges(Stream<Operation> operations) {
-		return operations.flatMap((operation) -> ranges(operation).stream());
+	private static boolean isWithinAny(KvKeyRange range, String... prefixes) {
+		for (String prefix : prefixes) {
+			if (range.isWithin(ByteString.copyFromUtf8(prefix))) {
+				return true;
+			}
+		}
+		return false;
 	}
 
 	/** What a request does with a key. */

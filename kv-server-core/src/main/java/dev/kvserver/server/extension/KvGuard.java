@@ -1,5 +1,7 @@
 package dev.kvserver.server.extension;
 
+import java.util.Objects;
+
 /**
  * Decides whether a client request is executed, based on the request's {@link KvEffect}.
  * The guard is called for each request to etcd's services or the console, regardless of
@@ -21,12 +23,51 @@ public interface KvGuard {
 
 	/**
 	 * Decides whether to allow a request. Called on the threads of
-	 * {@link KvServerInterceptor}s, and may block. If it throws an exception, the call
+	 * {@link KvServerInterceptor}s, and may block unless the guard is
+	 * {@linkplain #isNonBlocking() non-blocking}. If it throws an exception, the call
 	 * fails and the request is not executed.
 	 * @param effect what the request can do; only valid during this call
 	 * @return {@code false} to reject the request with
 	 * {@code etcdserver: permission denied}
 	 */
 	boolean allows(KvEffect effect);
+
+	/**
+	 * Whether this guard never blocks, so that it can run on the server's own threads
+	 * instead of the pool. That saves two thread switches per request, but all clients
+	 * wait while the guard runs. Called once, before the server accepts calls.
+	 * <p>
+	 * A non-blocking guard may use every method of {@link KvEffect}. Where the server has
+	 * to wait for the user or for the keys of a lease, it calls the guard on the pool. It
+	 * also does so if another guard may block.
+	 * @return {@code false} unless overridden
+	 * @see #nonBlocking(KvGuard)
+	 */
+	default boolean isNonBlocking() {
+		return false;
+	}
+
+	/**
+	 * Declares that a guard, such as a lambda, {@linkplain #isNonBlocking() never
+	 * blocks}. If the result is a bean, declare its order on the bean method.
+	 * @param guard decides without I/O, and without waiting for another thread
+	 * @return a guard that makes the same decisions
+	 */
+	static KvGuard nonBlocking(KvGuard guard) {
+		Objects.requireNonNull(guard, "guard");
+		return new KvGuard() {
+
+			@Override
+			public boolean allows(KvEffect effect) {
+				return guard.allows(effect);
+			}
+
+			@Override
+			public boolean isNonBlocking() {
+				return true;
+			}
+
+		};
+	}
 
 }

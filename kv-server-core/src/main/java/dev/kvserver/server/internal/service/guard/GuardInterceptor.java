@@ -16,6 +16,7 @@ import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.service.lease.RevocationCondition;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.service.watch.WatchRequests;
+import dev.kvserver.server.internal.shared.extension.CallStep;
 import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -58,9 +59,9 @@ public final class GuardInterceptor implements KvServerInterceptor, KvBuiltInInt
 		this.nonBlocking = nonBlocking;
 	}
 
-	/** Asks a guard of the application, which may block. */
+	/** Asks a guard of the application. */
 	public static GuardInterceptor of(KvGuard guard) {
-		return new GuardInterceptor((method) -> false, guard, false);
+		return new GuardInterceptor((method) -> false, guard, guard.isNonBlocking());
 	}
 
 	/** Rejects every request that changes something. */
@@ -93,6 +94,11 @@ public final class GuardInterceptor implements KvServerInterceptor, KvBuiltInInt
 	@Override
 	public boolean isNonBlocking() {
 		return this.nonBlocking;
+	}
+
+	@Override
+	public boolean mayBlockIn(CallStep step, MethodDescriptor<?, ?> method) {
+		return step == CallStep.REQUESTS && !this.nonBlocking;
 	}
 
 	@Override

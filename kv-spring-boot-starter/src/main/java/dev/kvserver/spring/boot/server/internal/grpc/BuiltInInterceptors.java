@@ -70,7 +70,9 @@ public final class BuiltInInterceptors {
 			return null;
 		}
 		KvGuard all = (effect) -> guards.stream().allMatch((guard) -> guard.allows(effect));
-		return KvInterceptors.guard(GrpcLibraries.hasGrpcSecurity(context) ? SecurityGuards.withCaller(all) : all);
+		KvGuard secured = GrpcLibraries.hasGrpcSecurity(context) ? SecurityGuards.withCaller(all) : all;
+		boolean nonBlocking = guards.stream().allMatch(KvGuard::isNonBlocking);
+		return KvInterceptors.guard(nonBlocking ? KvGuard.nonBlocking(secured) : secured);
 	}
 
 	/**
