@@ -1,13 +1,21 @@
 package dev.kvserver.server.internal.access;
 
+import java.util.function.Function;
+import java.util.function.Supplier;
+
 import dev.kvserver.api.Clock;
+import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.internal.engine.serving.AuthRequirement;
 import dev.kvserver.server.internal.engine.serving.TlsRequirement;
+import dev.kvserver.server.internal.service.auth.StreamAccess;
+import dev.kvserver.server.internal.service.guard.GuardInterceptor;
 import dev.kvserver.server.internal.service.interceptor.FailedLogins;
 import dev.kvserver.server.internal.service.interceptor.RateLimit;
 import dev.kvserver.server.internal.shared.extension.KvLoginLimit;
 import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.ServerInterceptor;
+
+import static java.util.Objects.requireNonNull;
 
 /**
  * The interceptors with which the starter protects the application's own gRPC servers and
@@ -37,6 +45,43 @@ public final class SecurityInterceptors {
 	 */
 	public static ServerInterceptor requireAuthentication(String reason) {
 		return new AuthRequirement(reason);
+	}
+
+	/**
+	 * Whether the current call is a stream whose caller is checked again while it is
+	 * open.
+	 * @return {@code false} for all other calls, and outside a call
+	 */
+	public static boolean isRechecked() {
+		return StreamAccess.current() != null;
+	}
+
+	/**
+	 * Adds a check to the current call, which has to be {@linkplain #isRechecked() such a
+	 * stream}.
+	 * @param check returns {@code false} to end the stream, and throws an exception if it
+	 * cannot tell; may block
+	 */
+	public static void addRecheck(Supplier<Boolean> check) {
+		requireNonNull(StreamAccess.current()).add(check);
+	}
+
+	/**
+	 * Wraps all checks of the current call, which has to be {@linkplain #isRechecked()
+	 * such a stream}.
+	 * @param surroundings asks a question, and returns its answer
+	 */
+	public static void surroundRechecks(Function<Supplier<?>, ?> surroundings) {
+		requireNonNull(StreamAccess.current()).setSurroundings(surroundings);
+	}
+
+	/**
+	 * Returns the interceptor for a guard that is not asked again about open streams.
+	 * @param guard the guard
+	 * @return the interceptor
+	 */
+	public static ServerInterceptor guardWithoutRechecks(KvGuard guard) {
+		return GuardInterceptor.of(guard).withoutRechecks();
 	}
 
 	/**

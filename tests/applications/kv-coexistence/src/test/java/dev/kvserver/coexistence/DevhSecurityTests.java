@@ -52,7 +52,8 @@ class DevhSecurityTests {
 	@Test
 	void authenticationAloneLeavesTheStoreClosed(CapturedOutput output) {
 		assertThat(anonymousPut()).isEqualTo(Status.Code.PERMISSION_DENIED);
-		assertThat(output).contains(WARNING);
+		assertThat(output).contains(WARNING)
+			.containsOnlyOnce("the security of net.devh's gRPC server, which the server cannot ask again");
 	}
 
 	@Test

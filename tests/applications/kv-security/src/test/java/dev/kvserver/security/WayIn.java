@@ -41,16 +41,25 @@ enum WayIn {
 	/** Makes a unary call, and returns its code, followed by its description. */
 	<Q extends Message> String call(ApplicationContext context, MethodDescriptor<Q, ?> method, Q request,
 			Map<String, String> headers) {
+		return (this == GATEWAY) ? post(context.getBean(KvServer.class).port(), method, request, headers)
+				: call(channel(context), method, request, headers);
+	}
+
+	/** Opens a channel to the port or the server of this way. */
+	ManagedChannel channel(ApplicationContext context) {
 		KvServer server = context.getBean(KvServer.class);
 		return switch (this) {
-			case CLIENT_PORT -> call(channel(server.port()), method, request, headers);
-			case GATEWAY -> post(server.port(), method, request, headers);
+			case CLIENT_PORT, GATEWAY -> channel(server.port());
 			case IN_PROCESS ->
-				call(InProcessChannelBuilder.forName(requireNonNull(server.options().inProcessName())).build(), method,
-						request, headers);
-			case APPLICATION_SERVER ->
-				call(channel(context.getBean(GrpcServerLifecycle.class).getPort()), method, request, headers);
+				InProcessChannelBuilder.forName(requireNonNull(server.options().inProcessName())).build();
+			case APPLICATION_SERVER -> channel(context.getBean(GrpcServerLifecycle.class).getPort());
 		};
+	}
+
+	static Metadata metadata(Map<String, String> headers) {
+		Metadata metadata = new Metadata();
+		headers.forEach((name, value) -> metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));
+		return metadata;
 	}
 
 	private static ManagedChannel channel(int port) {
@@ -59,8 +68,7 @@ enum WayIn {
 
 	private static <Q> String call(ManagedChannel channel, MethodDescriptor<Q, ?> method, Q request,
 			Map<String, String> headers) {
-		Metadata metadata = new Metadata();
-		headers.forEach((name, value) -> metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));
+		Metadata metadata = metadata(headers);
 		try {
 			ClientCalls.blockingUnaryCall(
 					ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(metadata)), method,

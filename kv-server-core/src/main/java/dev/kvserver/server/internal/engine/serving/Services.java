@@ -22,6 +22,7 @@ import dev.kvserver.server.internal.service.coordination.ElectionService;
 import dev.kvserver.server.internal.service.coordination.LockService;
 import dev.kvserver.server.internal.service.guard.LeaseLookup;
 import dev.kvserver.server.internal.service.interceptor.ClosedCallInterceptor;
+import dev.kvserver.server.internal.service.interceptor.StreamRechecks;
 import dev.kvserver.server.internal.service.kv.KvService;
 import dev.kvserver.server.internal.service.kv.RangeStreams;
 import dev.kvserver.server.internal.service.lease.LeaseService;
@@ -159,13 +160,15 @@ public final class Services {
 	 */
 	public static List<ServerInterceptor> interceptors(Engine engine, List<ServerInterceptor> added,
 			@Nullable KvAuthenticator authenticator, boolean onCallerThread) {
-		AuthInterceptor auth = engine.auth().interceptor(authenticator);
+		StreamRechecks rechecks = engine.workers().rechecks();
+		AuthInterceptor auth = engine.auth().interceptor(rechecks.including(authenticator));
 		List<ServerInterceptor> interceptors = new ArrayList<>();
 		if (!added.isEmpty() || authenticator != null) {
 			interceptors.add(auth.first());
 			interceptors.add(LeaseLookup.of(engine.lessor(), engine.barrier()));
 			interceptors.add(
 					new AddedInterceptors(added, engine.workers().extensions(), authenticator != null, onCallerThread));
+			interceptors.add(rechecks);
 			interceptors.add(new ClosedCallInterceptor());
 		}
 		interceptors.add(engine.metrics().slowCalls());

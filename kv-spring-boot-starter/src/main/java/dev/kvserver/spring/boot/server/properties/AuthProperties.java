@@ -66,6 +66,14 @@ public class AuthProperties {
 	private int bcryptCost = 10;
 
 	/**
+	 * Pause between two checks of the open watch, lease renewal and election streams. A
+	 * check asks Spring Security, the authenticator and the guards again, and ends a
+	 * stream whose caller is no longer allowed. After a slow round, the pause is three
+	 * times as long as the round took. Set it to 0 to turn the checks off.
+	 */
+	private Duration recheckInterval = Duration.ofSeconds(10);
+
+	/**
 	 * Mappings from callers that Spring Security has authenticated to users of the
 	 * server. Each entry has a 'user', and either the 'name' or an 'authority' of the
 	 * principal. The first matching entry wins.
@@ -128,6 +136,14 @@ public class AuthProperties {
 		this.bcryptCost = bcryptCost;
 	}
 
+	public Duration getRecheckInterval() {
+		return this.recheckInterval;
+	}
+
+	public void setRecheckInterval(Duration recheckInterval) {
+		this.recheckInterval = recheckInterval;
+	}
+
 	/**
 	 * Returns what the properties declare.
 	 * @return the declaration, {@code null} if {@code enabled} is not set
@@ -142,6 +158,7 @@ public class AuthProperties {
 			.set("token", this.token, (options, value) -> verified(options.token(withPaths(value))))
 			.set("token-time-to-live", this.tokenTimeToLive, AuthOptions.Builder::tokenTimeToLive)
 			.set("bcrypt-cost", this.bcryptCost, AuthOptions.Builder::bcryptCost)
+			.set("recheck-interval", this.recheckInterval, AuthOptions.Builder::recheckInterval)
 			.get()
 			.declaration(declaration())
 			.build();

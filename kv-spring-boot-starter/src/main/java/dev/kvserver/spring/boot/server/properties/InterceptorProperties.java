@@ -142,7 +142,8 @@ public class InterceptorProperties {
 
 		/**
 		 * How callers are identified for the rate limit. With 'user', calls that have no
-		 * user are counted per IP address.
+		 * user are counted per IP address, and separately for each principal that the
+		 * application has authenticated.
 		 */
 		private Per per = Per.USER;
 

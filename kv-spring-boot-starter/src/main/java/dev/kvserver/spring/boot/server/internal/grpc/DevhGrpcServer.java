@@ -20,6 +20,7 @@ import net.devh.boot.grpc.server.config.GrpcServerProperties.Security;
 import net.devh.boot.grpc.server.event.GrpcServerShutdownEvent;
 import net.devh.boot.grpc.server.event.GrpcServerStartedEvent;
 import net.devh.boot.grpc.server.interceptor.GlobalServerInterceptorRegistry;
+import net.devh.boot.grpc.server.security.interceptors.AuthenticatingServerInterceptor;
 import net.devh.boot.grpc.server.serverfactory.GrpcServerConfigurer;
 import net.devh.boot.grpc.server.serverfactory.GrpcServerFactory;
 import net.devh.boot.grpc.server.serverfactory.InProcessGrpcServerFactory;
@@ -67,7 +68,12 @@ public final class DevhGrpcServer implements ApplicationServer {
 	}
 
 	private List<ServerInterceptor> globalInterceptors() {
-		return this.context.getBean(GlobalServerInterceptorRegistry.class).getServerInterceptors();
+		List<ServerInterceptor> global = this.context.getBean(GlobalServerInterceptorRegistry.class)
+			.getServerInterceptors();
+		if (global.stream().anyMatch(AuthenticatingServerInterceptor.class::isInstance)) {
+			new UncheckedStreams(this.context).report("the security of " + name());
+		}
+		return global;
 	}
 
 	@Override

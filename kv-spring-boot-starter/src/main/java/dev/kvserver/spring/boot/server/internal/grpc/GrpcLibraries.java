@@ -1,9 +1,11 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
 import io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.context.ApplicationContext;
+import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -20,8 +22,8 @@ public final class GrpcLibraries {
 	public static final boolean BOOT_SERVER = has(
 			"org.springframework.boot.grpc.server.autoconfigure.GrpcServerProperties");
 
-	static final String SECURITY_INTERCEPTOR = "org.springframework.grpc.server.security."
-			+ "AuthenticationProcessInterceptor";
+	/** Whether Spring Security is present, with or without Spring gRPC. */
+	static final boolean SPRING_SECURITY = has("org.springframework.security.core.Authentication");
 
 	private GrpcLibraries() {
 	}
@@ -32,8 +34,20 @@ public final class GrpcLibraries {
 				context.getClassLoader());
 	}
 
+	/** Whether a bean is Spring Security's interceptor, a subclass or a proxy of it. */
 	static boolean isSpringSecurity(ServerInterceptor bean) {
-		return isInstance(bean, SECURITY_INTERCEPTOR);
+		Class<?> type = securityInterceptor();
+		return type != null && type.isAssignableFrom(AopProxyUtils.ultimateTargetClass(bean));
+	}
+
+	/**
+	 * Returns the class of Spring Security's interceptor, or {@code null} without these
+	 * libraries. It is not looked up by its name, so that a release of Spring gRPC
+	 * without this class fails the start, instead of silently ending the checks that
+	 * depend on it.
+	 */
+	static @Nullable Class<?> securityInterceptor() {
+		return (SPRING_GRPC && SPRING_SECURITY) ? AuthenticationProcessInterceptor.class : null;
 	}
 
 	static boolean isSpringsObservation(ServerInterceptor bean) {

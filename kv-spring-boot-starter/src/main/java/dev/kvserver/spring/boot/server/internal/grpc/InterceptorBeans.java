@@ -128,6 +128,10 @@ public final class InterceptorBeans implements SmartInitializingSingleton {
 		return this.own.contains(bean);
 	}
 
+	UncheckedStreams uncheckedStreams() {
+		return new UncheckedStreams(this.context);
+	}
+
 	boolean hasGrpcSecurity() {
 		return GrpcLibraries.hasGrpcSecurity(this.context);
 	}

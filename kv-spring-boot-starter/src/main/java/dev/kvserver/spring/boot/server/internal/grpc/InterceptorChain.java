@@ -110,7 +110,7 @@ public final class InterceptorChain {
 
 	private List<ServerInterceptor> assemble(Collection<ServerInterceptor> first, List<ServerInterceptor> second,
 			List<ServerInterceptor> global, boolean alwaysHandleExceptions) {
-		List<ServerInterceptor> chain = new ArrayList<>(second.stream().map(SpringSecurityInterceptor::mark).toList());
+		List<ServerInterceptor> chain = authenticating(second, global);
 		if (this.logins != null) {
 			chain.add(0, this.logins.before());
 			chain.add(this.beans.hasOwnAuthenticator() ? this.logins.afterAuthenticator() : this.logins.after());
@@ -130,6 +130,31 @@ public final class InterceptorChain {
 			chain.add(new ResponseFailures());
 		}
 		return concat(first, chain).toList();
+	}
+
+	/**
+	 * Returns the application's interceptors, with those that tell the server what Spring
+	 * Security has found out about the caller.
+	 * @param global the interceptors that Spring's server has already run
+	 */
+	private List<ServerInterceptor> authenticating(List<ServerInterceptor> second, List<ServerInterceptor> global) {
+		List<ServerInterceptor> chain = new ArrayList<>();
+		List<ServerInterceptor> outside = global.stream().filter(GrpcLibraries::isSpringSecurity).toList();
+		if (!outside.isEmpty()) {
+			chain.add(new SecurityRecheck(outside));
+		}
+		for (ServerInterceptor bean : second) {
+			chain.add(SpringSecurityInterceptor.mark(bean));
+			if (GrpcLibraries.isSpringSecurity(bean)) {
+				chain.add(new SecurityRecheck(List.of(bean)));
+			}
+		}
+		if (GrpcLibraries.SPRING_SECURITY && (!second.isEmpty() || !global.isEmpty() || authenticator() != null)) {
+			boolean rechecked = concat(global, second).anyMatch(GrpcLibraries::isSpringSecurity);
+			chain.add(
+					new SecurityCaller(this.beans.hasGrpcSecurity(), rechecked ? null : this.beans.uncheckedStreams()));
+		}
+		return chain;
 	}
 
 	private List<ServerInterceptor> notGlobal() {

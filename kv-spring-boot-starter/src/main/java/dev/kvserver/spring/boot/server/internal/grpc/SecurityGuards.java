@@ -1,8 +1,6 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
@@ -10,17 +8,15 @@ import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.server.internal.access.SecurityInterceptors;
 import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.Status;
 import org.springframework.grpc.server.security.GrpcSecurity;
 import org.springframework.security.access.AccessDeniedException;
-import org.springframework.security.core.Authentication;
 import org.springframework.security.core.AuthenticationException;
 import org.springframework.security.core.context.SecurityContext;
 import org.springframework.security.core.context.SecurityContextHolder;
@@ -72,8 +68,7 @@ final class SecurityGuards {
 	 * {@code etcdserverpb.*} does not match their methods. Their callers therefore also
 	 * need permission for the equivalent method of the KV service: Range for reads, and
 	 * Txn otherwise. A wrapper hides the type of Spring Security's interceptor, so the
-	 * security context of a call shows whether there is one. Its principal also goes to
-	 * the audit log.
+	 * security context of a call shows whether there is one.
 	 */
 	private static final class KvMethodRules implements KvServerInterceptor, KvBuiltInInterceptor {
 
@@ -92,17 +87,12 @@ final class SecurityGuards {
 		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
 				ServerCallHandler<Q, A> next) {
 			SecurityContext context = GrpcSecurity.SECURITY_CONTEXT_KEY.get();
-			Authentication principal = (context != null) ? context.getAuthentication() : null;
-			if (principal != null) {
-				// A JSON Web Token need not have a subject.
-				KvInterceptors.auditPrincipal(Objects.toString(principal.getName(), ""));
-			}
 			String method = call.getMethodDescriptor().getFullMethodName();
 			if (method.startsWith("etcdserverpb.")
 					|| (context == null && this.deciding.stream().noneMatch(GrpcLibraries::isSpringSecurity))) {
 				return next.startCall(call, headers);
 			}
-			return KvInterceptors.guard(withCaller((effect) -> {
+			KvGuard rules = withCaller((effect) -> {
 				try {
 					return !(effect.isAdministrative() || effect.writes("") || effect.reads("")) || admits(call,
 							headers, effect.isReadOnly() ? KVGrpc.getRangeMethod() : KVGrpc.getTxnMethod());
@@ -115,42 +105,16 @@ final class SecurityGuards {
 					}
 					throw ex;
 				}
-			})).interceptCall(call, headers, next);
+			});
+			// Plain interceptors are not run again for an open stream.
+			boolean repeatable = this.deciding.stream().allMatch(GrpcLibraries::isSpringSecurity);
+			return (repeatable ? KvInterceptors.guard(rules) : SecurityInterceptors.guardWithoutRechecks(rules))
+				.interceptCall(call, headers, next);
 		}
 
-		/**
-		 * Whether each interceptor passes on a call of another method. Spring Security
-		 * throws an exception instead, and a wrapper may close the call.
-		 */
-		private <Q, A> boolean admits(ServerCall<Q, A> call, Metadata headers, MethodDescriptor<?, ?> method) {
-			ServerCall<Q, A> renamed = new SimpleForwardingServerCall<>(call) {
-
-				@Override
-				public MethodDescriptor<Q, A> getMethodDescriptor() {
-					return call.getMethodDescriptor().toBuilder().setFullMethodName(method.getFullMethodName()).build();
-				}
-
-				@Override
-				public void close(Status status, Metadata trailers) {
-					// The guard closes the real call.
-				}
-
-			};
-			Metadata copy = new Metadata();
-			copy.merge(headers);
-			AtomicBoolean passed = new AtomicBoolean();
-			ServerCallHandler<Q, A> handler = (allowed, same) -> {
-				passed.set(true);
-				return new ServerCall.Listener<>() {
-				};
-			};
-			for (int i = this.deciding.size() - 1; i >= 0; i--) {
-				ServerInterceptor interceptor = this.deciding.get(i);
-				ServerCallHandler<Q, A> rest = handler;
-				handler = (each, shown) -> interceptor.interceptCall(each, shown, rest);
-			}
-			handler.startCall(renamed, copy).onCancel();
-			return passed.get();
+		/** Whether each interceptor passes on a call of another method. */
+		private boolean admits(ServerCall<?, ?> call, Metadata headers, MethodDescriptor<?, ?> method) {
+			return new DryRun<>(call, method.getFullMethodName()).passes(this.deciding, headers, () -> true);
 		}
 
 	}

@@ -16,6 +16,7 @@ import org.springframework.boot.web.server.Ssl;
 import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.event.EventListener;
+import org.springframework.grpc.server.security.SecurityContextServerInterceptor;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
@@ -93,6 +94,10 @@ public final class ServletGrpcServer implements ApplicationServer {
 		if (event.getApplicationContext().equals(this.context) && port > 0 && listens()) {
 			InetAddress host = Binder.get(this.context.getEnvironment()).bind(ADDRESS, InetAddress.class).orElse(null);
 			this.exposed.listening(this, this, List.of(new InetSocketAddress(host, port)));
+			if (GrpcLibraries.hasGrpcSecurity(this.context)
+					&& this.context.getBeanNamesForType(SecurityContextServerInterceptor.class).length > 0) {
+				new UncheckedStreams(this.context).report("the security filters of " + name());
+			}
 		}
 	}
 

@@ -23,8 +23,7 @@ final class SpringSecurityInterceptor implements KvBuiltInInterceptor {
 
 	/** Returns any other bean unchanged, including a subclass and a proxy. */
 	static ServerInterceptor mark(ServerInterceptor bean) {
-		return bean.getClass().getName().equals(GrpcLibraries.SECURITY_INTERCEPTOR)
-				? new SpringSecurityInterceptor(bean) : bean;
+		return bean.getClass().equals(GrpcLibraries.securityInterceptor()) ? new SpringSecurityInterceptor(bean) : bean;
 	}
 
 	@Override

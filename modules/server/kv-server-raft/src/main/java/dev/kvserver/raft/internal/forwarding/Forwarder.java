@@ -28,6 +28,7 @@ import dev.kvserver.server.internal.service.guard.LeaseLookup;
 import dev.kvserver.server.internal.service.interceptor.ClosedCallInterceptor;
 import dev.kvserver.server.internal.service.interceptor.ExtensionThreads;
 import dev.kvserver.server.internal.service.interceptor.SlowCallLogger;
+import dev.kvserver.server.internal.service.interceptor.StreamRechecks;
 import dev.kvserver.server.internal.service.lease.RevocationCondition;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.service.watch.grpc.JetcdWatches;
@@ -74,6 +75,8 @@ public final class Forwarder implements AutoCloseable {
 	/** A separate pool, since interceptors here can block while waiting for a member. */
 	private final ExtensionThreads threads = new ExtensionThreads();
 
+	private final StreamRechecks rechecks;
+
 	private final boolean hasAuthenticator;
 
 	private final SlowCallLogger slowCalls;
@@ -100,8 +103,10 @@ public final class Forwarder implements AutoCloseable {
 		this.autopilot = autopilot;
 		this.memory = memory;
 		this.added = added;
+		this.rechecks = new StreamRechecks(options.auth().recheckInterval(), options.clock());
+		KvAuthenticator rechecked = this.rechecks.including(authenticator);
 		this.auth = new RemoteAuth((call) -> call.getAttributes().get(KvPort.COMMON_NAME),
-				(call, headers) -> (authenticator != null) ? authenticator.user(call, headers) : null, this::identify);
+				(call, headers) -> (rechecked != null) ? rechecked.user(call, headers) : null, this::identify);
 		this.hasAuthenticator = authenticator != null;
 		this.slowCalls = new SlowCallLogger(options.slowCall());
 		this.chain = interceptor(List.of());
@@ -131,6 +136,7 @@ public final class Forwarder implements AutoCloseable {
 			interceptors.add(this.auth.first());
 			interceptors.add(new LeaseLookup(this::leaseKeys));
 			interceptors.add(AddedInterceptors.forwarding(all, this.threads));
+			interceptors.add(this.rechecks);
 			interceptors.add(new ClosedCallInterceptor());
 		}
 		interceptors.add(this.slowCalls);
@@ -238,6 +244,7 @@ public final class Forwarder implements AutoCloseable {
 	public void close() {
 		this.closed = true;
 		endStreams();
+		this.rechecks.close();
 		this.threads.close();
 	}
 
