@@ -154,7 +154,7 @@ class RevokedTokensTests {
 		for (Runnable logout : logouts(this::insert)) {
 			resetCounts();
 			logout.run();
-			assertThat(checks).hasValue(1);
+			assertThat(checks).hasValue(this.source.hasSavepoints() ? 2 : 0);
 			assertThat(this.revoked.get(this.token, Boolean.class)).isTrue();
 			assertThat(deleteRow()).isTrue();
 			this.revoked.clear();
@@ -174,7 +174,9 @@ class RevokedTokensTests {
 	void putIsNotReadAfterASilentRollbackButAfterItsRetry() {
 		for (Runnable logout : logouts(this.source.aborts() ? this::insertTwice : this::insertAndLoseADeadlock)) {
 			logout.run();
-			assertThat(this.revoked.get(this.token)).isNull();
+			// Without a savepoint, MariaDB's rollback goes unnoticed.
+			assertThat(this.revoked.get(this.token) == null)
+				.isEqualTo(this.source.aborts() || this.source.hasSavepoints());
 			assertThat(deleteRow()).isFalse();
 			inTransaction(() -> this.tokens.revoke(this.token, this::insert));
 			assertThat(this.revoked.get(this.token, Boolean.class)).isTrue();
@@ -217,7 +219,7 @@ class RevokedTokensTests {
 		TransactionTemplate readOnly = new TransactionTemplate(this.source.transactions());
 		readOnly.setReadOnly(true);
 		readOnly.executeWithoutResult((status) -> this.revoked.put(this.token, true));
-		assertThat(checks).hasValue(0);
+		assertThat(checks).hasValue(this.source.hasSavepoints() ? 1 : 0);
 		assertThat(this.revoked.get(this.token, Boolean.class)).isTrue();
 	}
 
@@ -282,6 +284,10 @@ class RevokedTokensTests {
 	 * @param lazy whether a transaction only takes a connection for a statement
 	 */
 	record Source(DataSource dataSource, PlatformTransactionManager transactions, boolean aborts, boolean lazy) {
+
+		boolean hasSavepoints() {
+			return !this.aborts && !this.lazy;
+		}
 
 	}
 

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.function.Function;
 
+import dev.kvserver.spring.boot.internal.support.InternalSynchronization;
 import dev.kvserver.spring.boot.internal.support.TransactionManagers;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,6 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionManager;
-import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
@@ -35,14 +35,6 @@ final class CacheTransactions {
 	private static final boolean JDBC = ClassUtils.isPresent(
 			"org.springframework.jdbc.datasource.JdbcTransactionObjectSupport",
 			CacheTransactions.class.getClassLoader());
-
-	/**
-	 * Libraries such as MyBatis release their sessions in callbacks that come just before
-	 * the one with which Spring releases the connection, whose order is 1000.
-	 */
-	private static final int FIRST_RELEASE_ORDER = 899;
-
-	private static final int LAST_RELEASE_ORDER = 999;
 
 	private final ChangeFeed feed;
 
@@ -104,8 +96,8 @@ final class CacheTransactions {
 	}
 
 	/**
-	 * Called if a method's result is put without a {@link CacheCall}, so that it is not
-	 * known which transactions run within such a method.
+	 * Called if a method's result is put, but it is not known which transactions that
+	 * method runs.
 	 */
 	void checkAllCommits() {
 		this.checksAllCommits = true;
@@ -225,9 +217,9 @@ final class CacheTransactions {
 		}
 
 		@Override
-		public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
-			if (failure == null) {
-				transaction();
+		public void afterBegin(TransactionExecution execution, @Nullable Throwable failure) {
+			if (failure == null && transaction() != null && isChecked(execution)) {
+				SilentRollbacks.prepare(this.manager, execution);
 			}
 		}
 
@@ -235,11 +227,28 @@ final class CacheTransactions {
 		@Override
 		public void beforeCommit(TransactionExecution execution) {
 			Transaction transaction = CacheTransactions.this.threads.get().transaction;
-			if (JDBC && execution.isNewTransaction() && transaction != null && !transaction.readOnly
-					&& (CacheTransactions.this.checksAllCommits || transaction.mayPublish())
-					&& AbortedTransactions.isAborted(this.manager, execution)) {
-				transaction.aborted = true;
+			if (transaction != null && isChecked(execution)) {
+				transaction.aborted |= SilentRollbacks.detect(this.manager, execution, () -> matters(transaction));
 			}
+		}
+
+		private static boolean isChecked(TransactionExecution execution) {
+			return JDBC && execution.isNewTransaction() && !execution.isReadOnly()
+					&& TransactionSynchronizationManager.isSynchronizationActive();
+		}
+
+		/**
+		 * Whether the caches can end up with other entries after a commit than after a
+		 * rollback. That includes the result of a method that runs the transaction, and
+		 * whatever a callback may put, since it is too late to ask after the commit.
+		 */
+		private boolean matters(Transaction transaction) {
+			return transaction.dependsOnTheCommit() || CacheCall.isWithinPut()
+					|| CacheTransactions.this.checksAllCommits
+					|| (CacheTransactions.this.feed.hasCaches()
+							&& !TransactionSynchronizationManager.getSynchronizations()
+								.stream()
+								.allMatch(InternalSynchronization.class::isInstance));
 		}
 
 	}
@@ -282,7 +291,7 @@ final class CacheTransactions {
 	 * last. If it is registered during an {@code afterCommit} callback, a transaction
 	 * only receives {@code afterCompletion}.
 	 */
-	private static final class Transaction implements TransactionSynchronization {
+	private static final class Transaction implements InternalSynchronization {
 
 		private final ThreadState thread;
 
@@ -304,7 +313,7 @@ final class CacheTransactions {
 
 		private int rollbacksAtSuspension;
 
-		/** Whether the database will roll back, although it reports a commit. */
+		/** Whether the database has rolled back, although it reports a commit. */
 		private boolean aborted;
 
 		private boolean ended;
@@ -322,23 +331,10 @@ final class CacheTransactions {
 					(absent) -> new TransactionCache(cache, this.span, this.readOnly));
 		}
 
-		/**
-		 * Whether a value could be published because of this commit: one that the
-		 * transaction has kept, the result of the method that runs it, or what one of the
-		 * application's callbacks puts.
-		 */
-		boolean mayPublish() {
-			return this.caches.values().stream().anyMatch(TransactionCache::dependsOnTheCommit)
-					|| CacheCall.isWithinPut()
-					|| (TransactionSynchronizationManager.isSynchronizationActive()
-							&& TransactionSynchronizationManager.getSynchronizations()
-								.stream()
-								.anyMatch(Transaction::mayPut));
-		}
-
-		private static boolean mayPut(TransactionSynchronization callback) {
-			return !(callback instanceof Transaction || callback instanceof LastCallback)
-					&& (callback.getOrder() < FIRST_RELEASE_ORDER || callback.getOrder() > LAST_RELEASE_ORDER);
+		/** Whether a commit publishes a value, or a rollback would drop an object. */
+		boolean dependsOnTheCommit() {
+			return !this.objects.isEmpty()
+					|| this.caches.values().stream().anyMatch(TransactionCache::dependsOnTheCommit);
 		}
 
 		@Override
@@ -418,7 +414,7 @@ final class CacheTransactions {
 
 	}
 
-	private record LastCallback(Transaction transaction) implements TransactionSynchronization {
+	private record LastCallback(Transaction transaction) implements InternalSynchronization {
 
 		@Override
 		public void afterCommit() {

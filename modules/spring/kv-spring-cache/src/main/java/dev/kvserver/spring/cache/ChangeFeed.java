@@ -128,6 +128,11 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 		this.recoverables.add(this);
 	}
 
+	/** Whether the application has asked for any cache yet. */
+	boolean hasCaches() {
+		return !this.copies.isEmpty();
+	}
+
 	synchronized void register(String cache, NearCache copy) {
 		this.copies.put(cache, copy);
 		ChangeStream open = this.stream;

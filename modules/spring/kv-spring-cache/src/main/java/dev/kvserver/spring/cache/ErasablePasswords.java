@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.PageImpl;
 import org.springframework.data.domain.Slice;
 import org.springframework.data.domain.SliceImpl;
+import org.springframework.security.core.CredentialsContainer;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -25,26 +26,28 @@ final class ErasablePasswords {
 	/** Ends the search in a collection that contains itself. */
 	private static final int MAX_DEPTH = 3;
 
-	private static final @Nullable Class<?> CONTAINER = find("org.springframework.security.core.CredentialsContainer");
+	private static final ClassLoader LOADER = ErasablePasswords.class.getClassLoader();
 
-	private static final @Nullable Class<?> PAGE = find("org.springframework.data.domain.Slice");
+	/**
+	 * Spring Security is recognized by another class than the one that is needed. If that
+	 * one were to move, the caches would fail instead of sharing passwords.
+	 */
+	private static final boolean SECURITY = ClassUtils.isPresent("org.springframework.security.core.Authentication",
+			LOADER);
+
+	private static final boolean SPRING_DATA = ClassUtils.isPresent("org.springframework.data.domain.Slice", LOADER);
 
 	private ErasablePasswords() {
 	}
 
-	private static @Nullable Class<?> find(String name) {
-		ClassLoader loader = ErasablePasswords.class.getClassLoader();
-		return ClassUtils.isPresent(name, loader) ? ClassUtils.resolveClassName(name, loader) : null;
-	}
-
 	/** Whether a value is such an object, or has one among its elements. */
 	static boolean areIn(@Nullable Object value) {
-		return CONTAINER != null && contains(CONTAINER, value, MAX_DEPTH);
+		return SECURITY && contains(CredentialsContainer.class, value, MAX_DEPTH);
 	}
 
 	/** Returns the codec that copies such a value. */
 	static KvCodec<Object> codecFor(Object value, KvCodec<Object> codec) {
-		return (PAGE != null) ? Pages.codecFor(value, codec) : codec;
+		return SPRING_DATA ? Pages.codecFor(value, codec) : codec;
 	}
 
 	private static boolean contains(Class<?> type, @Nullable Object value, int depth) {
@@ -72,7 +75,7 @@ final class ErasablePasswords {
 			case Map<?, ?> map -> map.values();
 			case Object[] array -> Arrays.asList(array);
 			case Optional<?> optional -> optional.stream().toList();
-			case Iterable<?> page when PAGE != null && PAGE.isInstance(page) -> page;
+			case Iterable<?> page when SPRING_DATA && page instanceof Slice -> page;
 			default -> List.of();
 		};
 	}

@@ -30,6 +30,10 @@ final class HeldObjects {
 		ids.add((ids.size() < cache.maxEntries()) ? id : EntryId.ALL);
 	}
 
+	synchronized boolean isEmpty() {
+		return this.entries.isEmpty();
+	}
+
 	synchronized void rolledBack() {
 		this.entries.forEach((cache, ids) -> ids.forEach(cache::drop));
 		this.entries.clear();

@@ -2,6 +2,8 @@ package dev.kvserver.spring.cache;
 
 import java.util.Collection;
 
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.spring.boot.internal.support.TransactionManagers;
@@ -32,6 +34,8 @@ import static java.util.Objects.requireNonNull;
  */
 final class InterceptorInstaller
 		implements BeanPostProcessor, PriorityOrdered, BeanFactoryAware, SmartInitializingSingleton {
+
+	private static final Log logger = LogFactory.getLog(InterceptorInstaller.class);
 
 	@SuppressWarnings("NullAway.Init") // set by Spring
 	private ConfigurableListableBeanFactory beans;
@@ -83,7 +87,7 @@ final class InterceptorInstaller
 			.beansOfTypeIncludingAncestors(this.beans, KvCacheManager.class)
 			.values();
 		if (!managers.isEmpty()) {
-			this.beans.getBeansOfType(CacheAspectSupport.class).values().forEach(this::install);
+			this.beans.getBeansOfType(CacheAspectSupport.class).forEach(this::install);
 		}
 		for (KvCacheManager manager : managers) {
 			CacheTransactions transactions = manager.transactions();
@@ -94,7 +98,7 @@ final class InterceptorInstaller
 		}
 	}
 
-	private void install(CacheAspectSupport aspect) {
+	private void install(String name, CacheAspectSupport aspect) {
 		for (KvCacheManager manager : this.beans.getBeansOfType(KvCacheManager.class).values()) {
 			manager.setErrorHandler(aspect::getErrorHandler);
 		}
@@ -102,12 +106,32 @@ final class InterceptorInstaller
 			interceptor.activate();
 			return;
 		}
+		reportUnreplaced(name, aspect);
 		if (aspect.getCacheResolver() == null) {
 			// The aspect has not resolved its cache manager yet.
 			aspect.afterSingletonsInstantiated();
 		}
 		aspect.setCacheResolver(withViews(requireNonNull(aspect.getCacheResolver())));
 		aspect.setBeanFactory(new NamedBeans(this.beans));
+	}
+
+	/**
+	 * Views are weaker than our interceptor, so an application must not end up with them
+	 * unless it has chosen AspectJ or an interceptor of its own.
+	 */
+	private static void reportUnreplaced(String name, CacheAspectSupport aspect) {
+		Class<?> type = aspect.getClass();
+		if (type == CacheInterceptor.class) {
+			logger.warn("The caches cannot replace Spring's cache interceptor '" + name + "', because it was created "
+					+ "before the bean post-processors or registered as an object. A failed eviction will skip the "
+					+ "other evictions of its call, and reactive transactions will not be detected. Define the "
+					+ "interceptor with @EnableCaching, and let post-processors inject their dependencies lazily");
+		}
+		else if (aspect instanceof CacheInterceptor && type.getName().startsWith("org.springframework.cache.")) {
+			throw new IllegalStateException("The caches cannot replace Spring's cache interceptor '" + name
+					+ "', because they do not know its class " + type.getName() + ". Use a version of Spring that "
+					+ "this release of KV Server supports, or select another provider with spring.cache.type");
+		}
 	}
 
 	private static CacheResolver withViews(CacheResolver resolver) {

@@ -35,7 +35,8 @@ final class PutCall {
 		this.transactions = transactions;
 		this.callersOutcomes = (transactions != null) ? transactions.outcomes() : null;
 		this.followed = CacheCall.markAsPut();
-		if (transactions != null && !this.followed) {
+		// An asynchronous method can run its transactions on any thread.
+		if (transactions != null && !(this.followed && blocking)) {
 			transactions.checkAllCommits();
 		}
 		FeedPosition oldestRows = (transactions != null && blocking) ? transactions.readsSince() : null;

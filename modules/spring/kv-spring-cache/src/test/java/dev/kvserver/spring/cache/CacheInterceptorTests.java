@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
@@ -17,6 +18,8 @@ import dev.kvserver.spring.cache.FaultyConnection.State;
 import dev.kvserver.spring.cache.Instances.Instance;
 
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.Cache;
 import org.springframework.cache.annotation.AnnotationCacheOperationSource;
 import org.springframework.cache.annotation.CacheEvict;
@@ -143,6 +146,27 @@ class CacheInterceptorTests {
 		resolver.setCacheManager(new NoOpCacheManager());
 		assertThat(control.findOwn(1, "loaded")).isEqualTo("loaded");
 		assertThat(shop.findOwn(1, "loaded")).isEqualTo("loaded");
+	}
+
+	@Test
+	void unknownInterceptorOfSpringFailsTheStart() {
+		ProxyFactory subclass = new ProxyFactory(new CacheInterceptor());
+		subclass.setProxyTargetClass(true);
+		assertThatExceptionOfType(IllegalStateException.class)
+			.isThrownBy(() -> shop((CacheInterceptor) subclass.getProxy()))
+			.withMessageContainingAll("cannot replace", "spring.cache.type");
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void interceptorThatHasPassedNoPostProcessorIsReported(CapturedOutput output) {
+		CacheInterceptor early = new CacheInterceptor();
+		early.setCacheManager(this.one.manager());
+		this.context.getBeanFactory().registerSingleton("early", early);
+		this.context.registerBean(KvCacheManager.class, this.one::manager);
+		this.context.registerBean(InterceptorInstaller.class, InterceptorInstaller::new);
+		this.context.refresh();
+		assertThat(output).contains("cannot replace Spring's cache interceptor 'early'");
 	}
 
 	private Shop shop(CacheInterceptor interceptor) {

@@ -1,6 +1,8 @@
 package dev.kvserver.spring.cache;
 
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,12 +12,15 @@ import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
+import dev.kvserver.spring.cache.ProgramRows.CaughtError;
 import dev.kvserver.spring.cache.ProgramRun.Read;
+import dev.kvserver.testing.MariaDb;
 import dev.kvserver.testing.Postgres;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.mariadb.jdbc.MariaDbDataSource;
 import org.postgresql.ds.PGConnectionPoolDataSource;
 
 import org.springframework.cache.Cache;
@@ -35,7 +40,8 @@ class GeneratedProgramsTests {
 	@ParameterizedTest(name = "shared: {0}")
 	@ValueSource(booleans = { false, true })
 	void programsDoWhatTheyDoOnCaffeine(boolean shared) throws SQLException {
-		compare(JdbcConnectionPool.create("jdbc:h2:mem:" + UUID.randomUUID(), "", ""), false, shared, 60);
+		compare(JdbcConnectionPool.create("jdbc:h2:mem:" + UUID.randomUUID(), "", ""), CaughtError.HARMLESS_DUPLICATE,
+				shared, 60);
 	}
 
 	@Tag("spring")
@@ -48,15 +54,34 @@ class GeneratedProgramsTests {
 			connections.setUser(Postgres.USER);
 			connections.setPassword(Postgres.PASSWORD);
 			connections.setOptions("-c synchronous_commit=off");
-			compare(JdbcConnectionPool.create(connections), true, shared, 500);
+			compare(JdbcConnectionPool.create(connections), CaughtError.ABORTING_DUPLICATE, shared, 500);
 		}
 	}
 
-	private static void compare(JdbcConnectionPool database, boolean aborts, boolean shared, int programs)
+	@Tag("spring")
+	@ParameterizedTest(name = "shared: {0}")
+	@ValueSource(booleans = { false, true })
+	void programsDoWhatTheyDoOnCaffeineOnMariaDb(boolean shared) throws SQLException {
+		try (MariaDb mariaDb = MariaDb.create("--innodb-rollback-on-timeout", "--transaction-isolation=READ-COMMITTED",
+				"--innodb-flush-log-at-trx-commit=0")) {
+			String database = mariaDb.createDatabase();
+			mariaDb.execute(database, "create table busy (id int primary key)", "insert into busy values (1)");
+			MariaDbDataSource connections = new MariaDbDataSource(mariaDb.url(database));
+			connections.setUser(MariaDb.USER);
+			connections.setPassword(MariaDb.PASSWORD);
+			try (Connection holder = mariaDb.connect(database); Statement lock = holder.createStatement()) {
+				holder.setAutoCommit(false);
+				lock.execute("select * from busy for update");
+				compare(JdbcConnectionPool.create(connections), CaughtError.LOCK_TIMEOUT, shared, 500);
+			}
+		}
+	}
+
+	private static void compare(JdbcConnectionPool database, CaughtError error, boolean shared, int programs)
 			throws SQLException {
 		Map<String, String> differences = new TreeMap<>();
 		long first = Long.getLong("kv.seed", 0);
-		try (ProgramRows rows = new ProgramRows(database, aborts); Judge judge = new Judge(database, rows, shared)) {
+		try (ProgramRows rows = new ProgramRows(database, error); Judge judge = new Judge(database, rows, shared)) {
 			for (long seed = first; seed < first + Integer.getInteger("kv.programs", programs); seed++) {
 				CacheProgram program = CacheProgram.generate(seed);
 				Difference found = judge.compare(program).orElse(null);

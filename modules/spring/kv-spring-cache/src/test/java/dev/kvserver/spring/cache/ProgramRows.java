@@ -13,6 +13,7 @@ import dev.kvserver.spring.cache.CachePromises.Place;
 import dev.kvserver.spring.cache.CachePromises.Transaction;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -31,7 +32,7 @@ final class ProgramRows implements AutoCloseable {
 	/** Reads the committed rows, whichever transaction the thread has. */
 	private final JdbcTemplate committed;
 
-	private final boolean abortsAfterAnError;
+	private final CaughtError error;
 
 	private final Map<Integer, Transaction> locks = new HashMap<>();
 
@@ -42,11 +43,11 @@ final class ProgramRows implements AutoCloseable {
 
 	private int writes;
 
-	ProgramRows(DataSource database, boolean abortsAfterAnError) throws SQLException {
+	ProgramRows(DataSource database, CaughtError error) throws SQLException {
 		this.jdbc = new JdbcTemplate(database);
 		this.observer = database.getConnection();
 		this.committed = new JdbcTemplate(new SingleConnectionDataSource(this.observer, true));
-		this.abortsAfterAnError = abortsAfterAnError;
+		this.error = error;
 		this.jdbc.execute("create table cached (id int primary key, content varchar(20))");
 		for (int key = 0; key < CacheProgram.KEYS; key++) {
 			this.jdbc.update("insert into cached (id) values (?)", key);
@@ -121,20 +122,45 @@ final class ProgramRows implements AutoCloseable {
 	void catchAnError() {
 		this.writes++;
 		this.jdbc.update("insert into cached (id) values (?)", -this.writes);
+		if (this.error == CaughtError.LOCK_TIMEOUT) {
+			assertThatExceptionOfType(DataAccessException.class)
+				.isThrownBy(() -> this.jdbc.queryForList("select * from busy for update nowait"))
+				.withMessageContaining("Lock wait timeout");
+			// The next statement clears the connection's list of errors.
+			takeSnapshot();
+			return;
+		}
 		assertThatExceptionOfType(DuplicateKeyException.class)
 			.isThrownBy(() -> this.jdbc.update("insert into cached (id) values (?)", -this.writes));
-		if (!this.abortsAfterAnError) {
+		if (!abortsAfterAnError()) {
 			this.jdbc.update("delete from cached where id = ?", -this.writes);
 		}
 	}
 
 	boolean abortsAfterAnError() {
-		return this.abortsAfterAnError;
+		return this.error != CaughtError.HARMLESS_DUPLICATE;
 	}
 
 	@Override
 	public void close() throws SQLException {
 		this.observer.close();
+	}
+
+	/** The error that a program catches. */
+	enum CaughtError {
+
+		/** A duplicate key, which only fails its statement. */
+		HARMLESS_DUPLICATE,
+
+		/** A duplicate key, which aborts the transaction. */
+		ABORTING_DUPLICATE,
+
+		/**
+		 * A timeout for the locked rows of the table {@code busy}, after which the
+		 * database rolls back, and goes on with a new transaction.
+		 */
+		LOCK_TIMEOUT
+
 	}
 
 }

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 
 import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.internal.lease.LockEntries;
+import dev.kvserver.spring.boot.internal.support.InternalSynchronization;
 import dev.kvserver.spring.boot.internal.support.TransactionManagers;
 import dev.kvserver.spring.boot.lock.KvLockLostException;
 import org.aopalliance.intercept.MethodInvocation;
@@ -193,7 +194,7 @@ final class Transactions {
 	/**
 	 * A manager only reports the end to its listeners after the application's have run.
 	 */
-	private static final class End implements TransactionSynchronization {
+	private static final class End implements InternalSynchronization {
 
 		private boolean reached;
 
@@ -214,7 +215,7 @@ final class Transactions {
 
 	}
 
-	private record KeptLocks(LockEntries entries) implements TransactionSynchronization {
+	private record KeptLocks(LockEntries entries) implements InternalSynchronization {
 
 		@Override
 		public void beforeCommit(boolean readOnly) {
