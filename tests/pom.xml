@@ -15,6 +15,7 @@
 		<module>kv-architecture</module>
 		<module>kv-lint</module>
 		<module>kv-test-support</module>
+		<module>applications/kv-bystander</module>
 		<module>applications/kv-client-only</module>
 		<module>applications/kv-coexistence</module>
 		<module>applications/kv-memory-only</module>
