@@ -24,10 +24,11 @@ class PagesTests {
 		assertThat(PAGES.resolve(page)).content().contains("/com/example/recipes/" + file + ")");
 	}
 
-	@Test
-	void pageShowsTheDelayedWork() throws IOException {
-		String source = Files.readString(MODULE.resolve("src/test/java/com/example/recipes/Reservations.java"));
-		assertThat(PAGES.resolve("jobs.md")).content().contains(source.substring(source.indexOf("import ")) + "```");
+	@ParameterizedTest
+	@CsvSource({ "jobs.md, Reservations.java", "listeners.md, TaskController.java" })
+	void pageShowsTheRecipe(String page, String file) throws IOException {
+		String source = Files.readString(MODULE.resolve("src/test/java/com/example/recipes/" + file));
+		assertThat(PAGES.resolve(page)).content().contains(source.substring(source.indexOf("import ")) + "```");
 	}
 
 	@Test

@@ -1,7 +1,6 @@
 package dev.kvserver.client.internal.read;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +20,7 @@ import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.internal.call.RemoteWatch;
 import dev.kvserver.client.internal.runtime.ClientScheduler;
+import dev.kvserver.client.internal.runtime.PositionListener;
 import dev.kvserver.client.internal.runtime.Recoverable;
 import dev.kvserver.client.internal.runtime.Recoverable.Progress;
 import dev.kvserver.client.internal.runtime.RevisionPartListener;
@@ -102,6 +102,9 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 	/** The revision whose puts were delivered as values after a gap; 0 if none. */
 	private long reloaded;
 
+	/** Whether the listener continues from a position, and has not got there yet. */
+	private boolean seeking;
+
 	/**
 	 * Used to find missed deletions; {@code null} if they are not needed.
 	 */
@@ -131,6 +134,17 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 		this.initial = request.includesInitialValues() ? currentValues() : null;
 	}
 
+	/** See {@link StoreWatcher#resume}. Must be called before {@link #open()}. */
+	void seek(long position) {
+		this.seeking = true;
+		this.next = position;
+		if (this.initial != null) {
+			// A read at revision 0 would return the current values.
+			this.initial = (position > 1) ? this.initial.at(position - 1) : null;
+			this.next = 0;
+		}
+	}
+
 	private InitialValues currentValues() {
 		return new InitialValues(this.reader, this.request, this.unused, this.keys,
 				this.listener.acceptsPartialRevisions());
@@ -143,10 +157,6 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 	void open() {
 		SystemTimer.runLogged(this::begin);
 		this.requested.complete(null);
-	}
-
-	private void resume() {
-		this.serial.execute(this::begin);
 	}
 
 	@Override
@@ -162,8 +172,9 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 		}
 	}
 
+	/** Whether a watch without a next revision may have missed changes. */
 	private boolean isLate() {
-		return !this.begun.getNow(true);
+		return this.seeking || !this.begun.getNow(true);
 	}
 
 	@Override
@@ -238,6 +249,11 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 			if (page != null) {
 				withinLimit(() -> loaded(values, page));
 			}
+			else if (failure != null && this.seeking && PagedRead.isRevisionLost(failure)) {
+				// Newer values would hide the gap, which the new stream reports instead.
+				this.initial = null;
+				begin();
+			}
 			else if (failure != null && values.recover(Futures.unwrap(failure))) {
 				begin();
 			}
@@ -249,9 +265,11 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 
 	private void loaded(InitialValues values, List<KvEntry> page) {
 		this.begun.complete(true);
-		deliver(values.take(page), false);
+		deliver(values.take(page),
+				(this.listener instanceof PositionListener tracking) ? tracking::onValues : this.listener::onEvents);
 		if (values.isDone()) {
 			this.initial = null;
+			this.seeking = false;
 			this.revisionKnown = true;
 			if (this.followsValues) {
 				this.next = values.revision() + 1;
@@ -261,8 +279,15 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 				this.reloaded = 0;
 				reportGap(values.revision() + 1);
 			}
+			reportPosition();
 		}
 		begin();
+	}
+
+	private void reportPosition() {
+		if (this.running && this.initial == null && this.listener instanceof PositionListener tracking) {
+			tracking.onPosition(this.next);
+		}
 	}
 
 	private void withinLimit(Runnable step) {
@@ -295,12 +320,13 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 		}
 		else if (response.getEventsCount() == 0) {
 			advance(revision + 1);
+			reportPosition();
 		}
 		else {
 			this.idle.reset();
 			response.getEventsList().forEach((event) -> collect(WatchTranslation.event(event), from));
 			deliverPending(from, response.getFragment());
-			HeapLimit.check(from.pendingBytes, "The events of one revision", DeliveredKeys.REMEDY);
+			from.pending.checkSize();
 		}
 	}
 
@@ -412,7 +438,7 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 		}
 		else if (event.revision() >= this.next && (event.revision() != this.reloaded || event.isDelete())) {
 			from.repeated = 0;
-			from.add((this.keys != null) ? this.keys.withSharedKey(event) : event);
+			from.pending.add((this.keys != null) ? this.keys.withSharedKey(event) : event);
 		}
 	}
 
@@ -422,31 +448,30 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 	 * fill the whole fragment and the listener accepts partial revisions.
 	 */
 	private void deliverPending(WatchStream from, boolean fragment) {
-		List<KvEvent> pending = from.pending;
+		PendingEvents pending = from.pending;
 		if (pending.isEmpty()) {
 			return;
 		}
-		long last = pending.get(pending.size() - 1).revision();
-		List<KvEvent> events = new ArrayList<>(
-				fragment ? pending.stream().takeWhile((event) -> event.revision() < last).toList() : pending);
+		long last = pending.lastRevision();
+		List<KvEvent> events = pending.takeBefore(fragment ? last : last + 1);
 		boolean part = events.isEmpty() && this.listener.acceptsPartialRevisions();
 		if (!events.isEmpty()) {
 			advance(fragment ? last : last + 1);
 		}
 		else if (part) {
-			events.addAll(pending);
+			events = pending.takeBefore(last + 1);
 			advance(last);
 			this.partial = new Partial(deliveredOfNext() + events.size(), check());
 		}
-		from.remove(events);
-		deliver(events, part);
+		deliver(events, (part && this.listener instanceof RevisionPartListener parts) ? parts::onPart
+				: this.listener::onEvents);
 	}
 
 	private int deliveredOfNext() {
 		return (this.partial != null) ? this.partial.events() : 0;
 	}
 
-	private void deliver(List<KvEvent> events, boolean part) {
+	private void deliver(List<KvEvent> events, Consumer<List<KvEvent>> receiver) {
 		if (!this.running || events.isEmpty()) {
 			return;
 		}
@@ -455,12 +480,7 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 			this.keys.checkSize();
 		}
 		try {
-			if (part && this.listener instanceof RevisionPartListener parts) {
-				parts.onPart(events);
-			}
-			else {
-				this.listener.onEvents(events);
-			}
+			receiver.accept(events);
 		}
 		catch (Throwable ex) {
 			logger.error("A watch listener has failed; the watch continues", ex);
@@ -498,6 +518,7 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 		this.idle.reset();
 		this.partial = null;
 		this.reloaded = 0;
+		this.seeking = false;
 		reportGap(compactRevision);
 		if (this.followsValues) {
 			this.initial = currentValues();
@@ -510,6 +531,7 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 				this.initial = new InitialValues(this.reader, this.request, this.unused, null, true).at(readable);
 			}
 		}
+		reportPosition();
 		begin();
 	}
 
@@ -537,7 +559,7 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 		if (this.backoff.isFirstAttempt()) {
 			logger.info("A watch was interrupted and is resumed: {}", cause.toString());
 		}
-		this.scheduler.timer().schedule(this::resume, this.backoff.next());
+		this.scheduler.timer().schedule(() -> this.serial.execute(this::begin), this.backoff.next());
 	}
 
 	private void closeStream() {
@@ -574,10 +596,7 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 
 		private final AtomicLong waitingBytes = new AtomicLong();
 
-		/** The events that wait for the rest of their revision. */
-		private final List<KvEvent> pending = new ArrayList<>();
-
-		private long pendingBytes;
+		private final PendingEvents pending = new PendingEvents();
 
 		/**
 		 * The number of events that this stream will repeat, and that must be skipped
@@ -593,20 +612,6 @@ final class ResumingWatch implements StoreWatch, Recoverable {
 		private volatile boolean comparing;
 
 		private volatile KvStore.@Nullable Watch watch;
-
-		private void add(KvEvent event) {
-			this.pending.add(event);
-			this.pendingBytes += bytes(event);
-		}
-
-		private void remove(List<KvEvent> first) {
-			this.pending.subList(0, first.size()).clear();
-			this.pendingBytes -= first.stream().mapToLong(WatchStream::bytes).sum();
-		}
-
-		private static long bytes(KvEvent event) {
-			return HeapLimit.bytes(event.entry()) + HeapLimit.bytes(event.previous());
-		}
 
 		@Override
 		public void onResponse(WatchResponse response) {

@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import dev.kvserver.client.internal.runtime.ClientLifecycle;
 import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.internal.runtime.ClientTracing;
+import dev.kvserver.client.internal.runtime.PositionListener;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
@@ -62,10 +63,27 @@ public final class StoreWatcher {
 		return open(KvWatchRequest.prefix(prefix).initialValues(), UnusedValues.NONE, listener, true);
 	}
 
+	/**
+	 * Opens a watch as if it had begun at a position, so its initial values are those
+	 * just before that revision. If the store no longer has them, or the changes since
+	 * then, the watch begins with a gap. The listener has no spans.
+	 * @param position the first revision to deliver, which replaces that of the request;
+	 * 0 if it is not known, which is a gap
+	 */
+	public StoreWatch resume(KvWatchRequest request, long position, PositionListener listener) {
+		ResumingWatch watch = new ResumingWatch(this.reader, this.scheduler, request, UnusedValues.NONE, listener,
+				false, this::remove);
+		watch.seek(position);
+		return open(watch);
+	}
+
 	private StoreWatch open(KvWatchRequest request, UnusedValues unused, KvWatchListener listener, boolean copied) {
+		return open(new ResumingWatch(this.reader, this.scheduler, request, unused, this.tracing.traced(listener),
+				copied, this::remove));
+	}
+
+	private StoreWatch open(ResumingWatch watch) {
 		this.scheduler.checkOpen();
-		ResumingWatch watch = new ResumingWatch(this.reader, this.scheduler, request, unused,
-				this.tracing.traced(listener), copied, this::remove);
 		this.watches.add(watch);
 		this.lifecycle.recoverables().add(watch);
 		watch.open();

@@ -184,8 +184,9 @@ public final class KeepAliveLease implements KvLease {
 		return sent + timeToLive.minus(timeToLive.dividedBy(MARGINS_PER_TTL)).toNanos();
 	}
 
+	/** A late response does not revive a lease that was already reported as not alive. */
 	private synchronized void extend(long until) {
-		if (until - this.deadline > 0) {
+		if (remainingNanos() > 0 && until - this.deadline > 0) {
 			this.deadline = until;
 		}
 	}

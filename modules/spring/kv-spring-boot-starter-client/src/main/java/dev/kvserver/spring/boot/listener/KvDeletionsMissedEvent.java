@@ -9,6 +9,8 @@ package dev.kvserver.spring.boot.listener;
  * <p>
  * It is not published for a listener that takes no deletions, nor for one with
  * {@link KvListener#initialValues() initial values}, which receives the missed deletions.
+ * The exception is a listener that only runs in the leader. It causes this event even
+ * with initial values, since a new leader cannot know which keys are gone.
  */
 public interface KvDeletionsMissedEvent {
 

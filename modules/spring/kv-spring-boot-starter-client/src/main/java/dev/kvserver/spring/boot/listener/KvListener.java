@@ -53,6 +53,14 @@ import org.springframework.aot.hint.annotation.Reflective;
  * After a lost connection or a restart of the server, the listener resumes where it was.
  * No event is lost or delivered twice, as long as the server still has the missed events.
  * {@link #initialValues()} describes what happens otherwise.
+ * <p>
+ * A method that is also annotated with
+ * {@link dev.kvserver.spring.boot.leader.KvLeaderOnly} only receives events while its
+ * instance is the leader. The leader stores the next revision to handle, and its
+ * successor starts as if it had begun there. The method therefore receives each change at
+ * least once, whichever instance leads. After a failure of the leader, it receives the
+ * last changes again. The application must be allowed to read and write the key of that
+ * position, or it does not start.
  */
 @Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)

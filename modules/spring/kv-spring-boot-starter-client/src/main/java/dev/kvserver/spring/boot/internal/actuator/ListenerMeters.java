@@ -30,6 +30,10 @@ public final class ListenerMeters implements MeterBinder {
 			.tag("listener", listener.id())
 			.description("Whether the listener is started, and not rejected by the server")
 			.register(registry);
+		Gauge.builder("kv.listener.lag", listener, ListenerInvoker::lag)
+			.tag("listener", listener.id())
+			.description("Revisions by which a leader's listener is behind the store")
+			.register(registry);
 		Timer.Builder calls = Timer.builder("kv.listener.duration")
 			.tag("listener", listener.id())
 			.description("Calls of the listener");

@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.internal.leader;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import dev.kvserver.api.internal.Text;
@@ -41,6 +42,8 @@ public final class LeaderRole implements KvElectionListener, CandidacyListener {
 
 	private final LeaderTasks work = new LeaderTasks();
 
+	private final LeaderDuties duties = new LeaderDuties();
+
 	/** The right under which the calling thread runs the turn of a job. */
 	private final ScopedValue<KvOwnership> turn = ScopedValue.newInstance();
 
@@ -51,6 +54,9 @@ public final class LeaderRole implements KvElectionListener, CandidacyListener {
 	private volatile @Nullable KvElection election;
 
 	private volatile @Nullable KvOwnership candidacy;
+
+	/** The part of the hand-over timeout that the duties have used. */
+	private volatile Duration spentOnDuties = Duration.ZERO;
 
 	LeaderRole(String name, LeadershipLifecycle.Settings settings, ApplicationEventPublisher events,
 			Consumer<LeaderRole> follower) {
@@ -70,6 +76,32 @@ public final class LeaderRole implements KvElectionListener, CandidacyListener {
 				this.settings.timeToLive(), this.settings.handOverTimeout().plus(INTERRUPT_TIMEOUT.multipliedBy(2)),
 				this);
 		this.follower.accept(this);
+	}
+
+	/**
+	 * Lets the duties complete their current steps, before an orderly hand-over. This
+	 * instance leads meanwhile, so that a step can still fence its writes.
+	 * @return completes when they have, or after the hand-over timeout
+	 */
+	CompletableFuture<Void> finishDuties() {
+		long start = System.nanoTime();
+		long timeout = TimeUnit.NANOSECONDS.convert(this.settings.handOverTimeout());
+		CompletableFuture<Void> finished = this.duties.finishSteps();
+		return finished.isDone() ? finished
+				: finished.completeOnTimeout(null, timeout, TimeUnit.NANOSECONDS)
+					.thenRunAsync(() -> this.spentOnDuties = Duration.ofNanos(System.nanoTime() - start),
+							Thread::startVirtualThread);
+	}
+
+	/** Hands over the leadership, if this instance has it, and stays a candidate. */
+	CompletableFuture<Void> stepDown() {
+		KvElection joined = this.election;
+		KvOwnership led = (joined != null) ? joined.leadership() : null;
+		if (joined == null || led == null) {
+			return CompletableFuture.completedFuture(null);
+		}
+		return finishDuties().thenCompose(
+				(_) -> led.equals(joined.leadership()) ? joined.stepDown() : CompletableFuture.completedFuture(null));
 	}
 
 	/**
@@ -112,6 +144,10 @@ public final class LeaderRole implements KvElectionListener, CandidacyListener {
 	/** Returns the client. Only valid once this instance has been a candidate. */
 	public KvClient client() {
 		return requireNonNull(this.client);
+	}
+
+	public LeaderDuties duties() {
+		return this.duties;
 	}
 
 	LeaderTasks work() {
@@ -165,6 +201,7 @@ public final class LeaderRole implements KvElectionListener, CandidacyListener {
 		logger.info("This instance is the leader of " + Text.quote(this.name));
 		adopt(leadership);
 		this.events.publishEvent(KvLeadershipGrantedEvent.of(this.name, leadership));
+		this.duties.begin(leadership);
 	}
 
 	private void adopt(KvOwnership key) {
@@ -185,15 +222,18 @@ public final class LeaderRole implements KvElectionListener, CandidacyListener {
 			this.candidacy = null;
 		}
 		this.follower.accept(this);
+		CompletableFuture<Void> dutiesEnded = this.duties.end();
 		if (leadership.isHeld()) {
 			endWork();
+			dutiesEnded.join();
 		}
+		this.spentOnDuties = Duration.ZERO;
 		logger.info("This instance is no longer the leader of " + Text.quote(this.name));
 		this.events.publishEvent(KvLeadershipRevokedEvent.of(this.name, leadership));
 	}
 
 	private void endWork() {
-		this.work.awaitEnd(this.settings.handOverTimeout());
+		this.work.awaitEnd(this.settings.handOverTimeout().minus(this.spentOnDuties));
 		this.work.interrupt();
 		this.work.awaitEnd(INTERRUPT_TIMEOUT);
 	}

@@ -98,8 +98,11 @@ public final class LeadershipLifecycle extends PhasedLifecycle
 
 	@Override
 	public CompletableFuture<Void> stepDown(String role) {
-		KvElection election = election(role);
-		return (election != null) ? election.stepDown() : CompletableFuture.completedFuture(null);
+		LeaderRole known;
+		synchronized (this) {
+			known = this.roles.get(role);
+		}
+		return (known != null) ? known.stepDown() : CompletableFuture.completedFuture(null);
 	}
 
 	@Override
@@ -179,12 +182,27 @@ public final class LeadershipLifecycle extends PhasedLifecycle
 	/** Blocks until other instances can lead, at most for the hand-over timeout. */
 	@Override
 	public void stop() {
+		finishDuties();
 		List<Runnable> left;
 		synchronized (this) {
 			setRunning(false);
 			left = this.roles.values().stream().flatMap((role) -> Stream.ofNullable(role.leave())).toList();
 		}
 		left.forEach(Runnable::run);
+	}
+
+	/** Does not wait for a role whose own work is closing the application. */
+	private void finishDuties() {
+		List<LeaderRole> all;
+		synchronized (this) {
+			all = List.copyOf(this.roles.values());
+		}
+		CompletableFuture
+			.allOf(all.stream()
+				.filter((role) -> !role.work().isRunningHere())
+				.map(LeaderRole::finishDuties)
+				.toArray(CompletableFuture<?>[]::new))
+			.join();
 	}
 
 	/**

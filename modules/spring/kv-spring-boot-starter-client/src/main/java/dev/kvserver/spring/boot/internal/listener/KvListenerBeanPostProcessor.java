@@ -8,8 +8,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 import dev.kvserver.client.watch.KvWatchRequest;
+import dev.kvserver.spring.boot.internal.leader.KvLeaderOnlyBeanPostProcessor;
+import dev.kvserver.spring.boot.internal.leader.LeadershipLifecycle;
+import dev.kvserver.spring.boot.internal.listener.KvListenerMethod.LeaderOnly;
 import dev.kvserver.spring.boot.internal.support.AnnotatedMethods;
 import dev.kvserver.spring.boot.listener.KvListener;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
@@ -44,8 +48,10 @@ public final class KvListenerBeanPostProcessor implements BeanPostProcessor {
 			return bean;
 		}
 		AnnotatedMethods.find(type, KvListener.class)
-			.forEach((method, annotation) -> this.registry.add(new KvListenerMethod(bean, beanName,
-					callable(bean, beanName, method), request(method, annotation), annotation.encrypted())));
+			.forEach((method,
+					annotation) -> this.registry.add(new KvListenerMethod(bean, beanName,
+							callable(bean, beanName, method), request(method, annotation), annotation.encrypted(),
+							leaderOnly(type, beanName, method))));
 		return bean;
 	}
 
@@ -65,6 +71,15 @@ public final class KvListenerBeanPostProcessor implements BeanPostProcessor {
 					+ "' would never be removed: the bean must be a singleton");
 		}
 		return AopUtils.selectInvocableMethod(method, bean.getClass());
+	}
+
+	private @Nullable LeaderOnly leaderOnly(Class<?> type, String beanName, Method method) {
+		if (!KvLeaderOnlyBeanPostProcessor.annotatedMethods(type).contains(method)) {
+			return null;
+		}
+		KvLeaderOnlyBeanPostProcessor methods = this.beans.getBeanProvider(KvLeaderOnlyBeanPostProcessor.class)
+			.getIfAvailable();
+		return (methods != null) ? new LeaderOnly(methods.role(method), methods.reserveName(method, beanName)) : null;
 	}
 
 	private KvWatchRequest request(Method method, KvListener annotation) {
@@ -96,6 +111,11 @@ public final class KvListenerBeanPostProcessor implements BeanPostProcessor {
 	 */
 	public void observe(Consumer<ListenerInvoker> observer) {
 		this.registry.attach(observer, (found) -> found.stream().map(KvListenerMethod::invoker).forEach(observer));
+	}
+
+	/** Returns the elections, unless the application has excluded them. */
+	@Nullable LeadershipLifecycle leadership() {
+		return this.beans.getBeanProvider(LeadershipLifecycle.class).getIfAvailable();
 	}
 
 	ListenerRegistry registry() {

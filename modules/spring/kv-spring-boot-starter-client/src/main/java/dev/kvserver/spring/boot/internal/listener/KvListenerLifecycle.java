@@ -3,8 +3,9 @@ package dev.kvserver.spring.boot.internal.listener;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.KvClient;
@@ -13,6 +14,9 @@ import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.internal.read.StoreWatch;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
+import dev.kvserver.spring.boot.internal.leader.LeaderRole;
+import dev.kvserver.spring.boot.internal.leader.LeadershipLifecycle;
+import dev.kvserver.spring.boot.internal.listener.KvListenerMethod.LeaderOnly;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.beans.factory.ObjectProvider;
@@ -23,7 +27,8 @@ import org.springframework.util.StringUtils;
 /**
  * Starts the listeners after most other beans, and stops them before most other beans. It
  * has the same phase as Spring's message listener containers. The start waits until the
- * watches have begun, so that a listener receives what a runner writes.
+ * watches have begun, and the leaders' listeners have a position, so that a listener
+ * receives what a runner writes.
  */
 public final class KvListenerLifecycle implements SmartLifecycle {
 
@@ -39,6 +44,9 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 
 	/** Guarded by this. */
 	private final List<KvWatch> watches = new ArrayList<>();
+
+	/** Those of the last start, which may outlast a stop. Guarded by this. */
+	private final List<LeaderListener> leaderListeners = new ArrayList<>();
 
 	/**
 	 * Done while the listeners are not running. Each start has its own future, so that a
@@ -70,41 +78,60 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 				return;
 			}
 			this.stopped = new CompletableFuture<>();
+			this.leaderListeners.clear();
 		}
 		this.listeners.registry().attach(this, this::watchAll);
 	}
 
-	/** Opens all watches first, so that they share one timeout. */
+	/** Starts all listeners first, so that they share one timeout. */
 	private void watchAll(List<KvListenerMethod> found) {
 		if (found.isEmpty()) {
 			return;
 		}
 		// Called without the lock, since this can create beans.
 		KvClient client = client(found.getFirst());
-		List<StoreWatch> opened = found.stream().flatMap((listener) -> watch(listener, client).stream()).toList();
+		List<Consumer<Duration>> waits = found.stream().map((listener) -> start(listener, client)).toList();
 		Duration timeout = ClientInternals.of(client).scheduler().requestTimeout();
 		long start = System.nanoTime();
-		opened.forEach((watch) -> watch.awaitBegin(timeout.minusNanos(System.nanoTime() - start)));
+		waits.forEach((wait) -> wait.accept(timeout.minusNanos(System.nanoTime() - start)));
 	}
 
-	private Optional<StoreWatch> watch(KvListenerMethod listener, KvClient client) {
+	/** Starts a listener. The result waits for its beginning, with a timeout. */
+	private Consumer<Duration> start(KvListenerMethod listener, KvClient client) {
 		ClientParts parts = ClientInternals.of(client);
 		KvValueConverter converter = this.converters.getObject();
 		if (listener.isEncrypted()) {
 			parts.encryption().requireSecret();
 		}
+		listener.requireSupportBy(converter);
+		Function<CompletableFuture<?>, KvWatchListener> calls = (ended) -> {
+			KvWatchListener plain = listener.listener(ended, converter, parts.tracing().tracer(), this.events);
+			return listener.isEncrypted() ? parts.encryption().decrypting(plain) : plain;
+		};
+		LeadershipLifecycle leadership = this.listeners.leadership();
+		LeaderOnly leaderOnly = listener.leaderOnly();
+		LeaderRole role = (leadership != null && leaderOnly != null) ? leadership.role(leaderOnly.role()) : null;
 		synchronized (this) {
 			if (!isRunning()) {
-				return Optional.empty();
+				return (_) -> {
+				};
 			}
+			if (role != null) {
+				LeaderListener leading = new LeaderListener(listener, role, client, calls);
+				this.leaderListeners.add(leading);
+				leading.start();
+				return leading::awaitPosition;
+			}
+			listener.invoker().runsWhile(this::isRunning);
+			KvWatchListener receiver = calls.apply(this.stopped);
 			// Each call of the method has a span, so the watch listener needs no span of
 			// its own.
-			KvWatchListener calls = listener.listener(this.stopped, converter, parts.tracing().tracer(), this.events);
 			StoreWatch watch = parts.watcher()
 				.background()
-				.watch(listener.request(), listener.isEncrypted() ? parts.encryption().decrypting(calls) : calls);
+				.watch(listener.request(), (leadership != null)
+						? new PositionKeys(leadership.settings().prefix()).hideFrom(receiver) : receiver);
 			this.watches.add(watch);
-			return Optional.of(watch);
+			return watch::awaitBegin;
 		}
 	}
 
@@ -126,6 +153,7 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 			this.stopped.complete(null);
 			this.watches.forEach(KvWatch::close);
 			this.watches.clear();
+			this.leaderListeners.forEach(LeaderListener::stop);
 		}
 	}
 
@@ -136,8 +164,13 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 	@Override
 	public void stop(Runnable callback) {
 		stop();
-		Futures.onDone(this.listeners.registry().all((listener) -> listener.invoker().callsEnded()),
-				(nothing, never) -> callback.run());
+		CompletableFuture<Void> calls = this.listeners.registry().all((listener) -> listener.invoker().callsEnded());
+		Futures.onDone(CompletableFuture.allOf(calls, leaderListenersStopped()), (nothing, never) -> callback.run());
+	}
+
+	private synchronized CompletableFuture<Void> leaderListenersStopped() {
+		return CompletableFuture
+			.allOf(this.leaderListeners.stream().map(LeaderListener::stopped).toArray(CompletableFuture<?>[]::new));
 	}
 
 	/**
@@ -145,8 +178,13 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 	 * they have ended.
 	 */
 	CompletableFuture<Void> interrupt() {
-		return isRunning() ? CompletableFuture.completedFuture(null)
-				: this.listeners.registry().all((listener) -> listener.invoker().interrupt());
+		synchronized (this) {
+			if (isRunning()) {
+				return CompletableFuture.completedFuture(null);
+			}
+			this.leaderListeners.forEach(LeaderListener::abandonCall);
+		}
+		return this.listeners.registry().all((listener) -> listener.invoker().interrupt());
 	}
 
 	@Override
@@ -166,7 +204,8 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 	}
 
 	/**
-	 * The watches of the listeners, in the order in which the listeners were found.
+	 * The watches of the listeners that run in every instance, in the order in which the
+	 * listeners were found.
 	 * @return the watches, none while the lifecycle is stopped
 	 */
 	public synchronized List<KvWatch> watches() {

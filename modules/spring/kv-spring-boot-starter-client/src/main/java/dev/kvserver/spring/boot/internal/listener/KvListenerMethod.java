@@ -35,6 +35,8 @@ final class KvListenerMethod {
 
 	private final boolean encrypted;
 
+	private final @Nullable LeaderOnly leaderOnly;
+
 	private final String name;
 
 	/**
@@ -43,13 +45,17 @@ final class KvListenerMethod {
 	 * @param beanName its name
 	 * @param method the method, which can be called on the bean
 	 * @param request what to watch
+	 * @param encrypted whether the values are encrypted
+	 * @param leaderOnly {@code null} if the method runs in every instance
 	 * @throws IllegalStateException if the method's parameters are not supported, or if
 	 * it would receive deletions with a primitive value parameter
 	 */
-	KvListenerMethod(Object bean, String beanName, Method method, KvWatchRequest request, boolean encrypted) {
+	KvListenerMethod(Object bean, String beanName, Method method, KvWatchRequest request, boolean encrypted,
+			@Nullable LeaderOnly leaderOnly) {
 		this.invoker = new ListenerInvoker(bean, beanName, method);
 		this.request = request;
 		this.encrypted = encrypted;
+		this.leaderOnly = leaderOnly;
 		this.name = this.invoker.name();
 		KvListenerParameters found = KvListenerParameters.of(method, AopProxyUtils.ultimateTargetClass(bean));
 		if (found == null) {
@@ -77,6 +83,27 @@ final class KvListenerMethod {
 		return this.encrypted;
 	}
 
+	@Nullable LeaderOnly leaderOnly() {
+		return this.leaderOnly;
+	}
+
+	/** Whether one call of the method receives several events. */
+	boolean takesLists() {
+		return this.parameters.form() == KvListenerParameters.Form.EVENTS;
+	}
+
+	/**
+	 * Checks the type of the method's value.
+	 * @throws IllegalStateException if the converter does not support it
+	 */
+	void requireSupportBy(KvValueConverter converter) {
+		Type type = this.parameters.value();
+		if (type != null && !converter.supports(type)) {
+			throw new IllegalStateException(this.name + " cannot be called: values cannot be converted to "
+					+ type.getTypeName() + ". Types that are not simple need a JsonMapper, or a KvValueConverter");
+		}
+	}
+
 	/**
 	 * Returns the listener for a watch.
 	 * @param stopped when it is done, the method is not called again, not even for events
@@ -85,17 +112,9 @@ final class KvListenerMethod {
 	 * @param tracer creates a span for each call of the method, {@code null} for none
 	 * @param events publishes that deletions were missed
 	 * @return the listener
-	 * @throws IllegalStateException if the converter does not support the type of the
-	 * value
 	 */
 	KvWatchListener listener(CompletableFuture<?> stopped, KvValueConverter converter, @Nullable KvTracer tracer,
 			ApplicationEventPublisher events) {
-		Type type = this.parameters.value();
-		if (type != null && !converter.supports(type)) {
-			throw new IllegalStateException(this.name + " cannot be called: values cannot be converted to "
-					+ type.getTypeName() + ". Types that are not simple need a JsonMapper, or a KvValueConverter");
-		}
-		this.invoker.runsWhile(() -> !stopped.isDone());
 		return new WatchListener(stopped, converter, tracer, events);
 	}
 
@@ -104,6 +123,15 @@ final class KvListenerMethod {
 		KvEvent first = events.get(0);
 		return first.type() + " of " + Text.quote(first.key()) + " at revision " + first.revision()
 				+ ((events.size() > 1) ? " and " + (events.size() - 1) + " more" : "");
+	}
+
+	/**
+	 * What {@code @KvLeaderOnly} declares for a listener.
+	 *
+	 * @param role the role whose leader calls the method
+	 * @param name the name of the listener's position
+	 */
+	record LeaderOnly(String role, String name) {
 	}
 
 	/** Calls the method for the events of a watch. */
@@ -127,7 +155,7 @@ final class KvListenerMethod {
 
 		@Override
 		public void onEvents(List<KvEvent> events) {
-			if (KvListenerMethod.this.parameters.form() != KvListenerParameters.Form.EVENTS) {
+			if (!takesLists()) {
 				events.forEach(this::deliver);
 			}
 			else if (!this.stopped.isDone()) {
@@ -174,7 +202,9 @@ final class KvListenerMethod {
 		@Override
 		public long onCompacted(long compactRevision) {
 			KvWatchRequest watched = KvListenerMethod.this.request;
-			if (watched.includesDeletes() && !watched.includesInitialValues() && !this.stopped.isDone()) {
+			// A leader cannot know which keys its predecessors have seen.
+			boolean knowsKeys = watched.includesInitialValues() && leaderOnly() == null;
+			if (watched.includesDeletes() && !knowsKeys && !this.stopped.isDone()) {
 				this.events.publishEvent(KvDeletionsMissedEvent.of(invoker().id(), compactRevision));
 			}
 			return compactRevision;

@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.DoubleSupplier;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,8 @@ public final class ListenerInvoker {
 	private final Set<ListenerCall> calls = ConcurrentHashMap.newKeySet();
 
 	private volatile BooleanSupplier running = () -> false;
+
+	private volatile DoubleSupplier lag = () -> Double.NaN;
 
 	ListenerInvoker(Object bean, String beanName, Method method) {
 		this.bean = bean;
@@ -67,6 +70,18 @@ public final class ListenerInvoker {
 
 	void runsWhile(BooleanSupplier condition) {
 		this.running = condition;
+	}
+
+	/**
+	 * The number of revisions that a leader's listener is behind the store. It is not a
+	 * number for any other listener, and while this instance does not lead.
+	 */
+	public double lag() {
+		return this.lag.getAsDouble();
+	}
+
+	void measuresLagWith(DoubleSupplier measure) {
+		this.lag = measure;
 	}
 
 	/** Reports the duration and the failure of each later call. */

@@ -44,16 +44,16 @@ class KvListenerMethodTests {
 		Method method = Listener.class.getDeclaredMethod("limitChanged", int.class);
 		KvWatchRequest all = KvWatchRequest.prefix("");
 		assertThatIllegalStateException()
-			.isThrownBy(() -> new KvListenerMethod(new Listener(), "bean", method, all, false))
+			.isThrownBy(() -> new KvListenerMethod(new Listener(), "bean", method, all, false, null))
 			.withMessageContaining("use Integer instead of int");
-		assertThat(new KvListenerMethod(new Listener(), "bean", method, all.onlyPuts(), false).invoker().name())
+		assertThat(new KvListenerMethod(new Listener(), "bean", method, all.onlyPuts(), false, null).invoker().name())
 			.isNotEmpty();
 	}
 
 	private KvWatchListener listener(String method, Class<?> parameter) throws NoSuchMethodException {
 		Listener bean = new Listener();
 		return new KvListenerMethod(bean, "bean", Listener.class.getDeclaredMethod(method, parameter),
-				KvWatchRequest.prefix(""), false)
+				KvWatchRequest.prefix(""), false, null)
 			.listener(this.stopped, new NoValues(), null, (event) -> {
 			});
 	}
