@@ -69,6 +69,23 @@ class CoordinationTests {
 			.contentType(MediaType.APPLICATION_JSON)
 			.content("{\"action\":\"pause\"}")).hasStatus(HttpStatus.NO_CONTENT);
 		assertThat(jobs.list()).filteredOn(KvJob::paused).extracting(KvJob::name).containsExactly("flagReport.write");
+		assertThat(this.mvc.get().uri("/actuator/kvjobs")).hasStatusOk()
+			.bodyJson()
+			.extractingPath("$.jobs[?(@.paused == true)].name")
+			.asArray()
+			.containsExactly("flagReport.write");
+	}
+
+	@Test
+	void actuatorSaysWhyItRefusesAnAction() {
+		assertThat(this.mvc.post()
+			.uri("/actuator/kvjobs/flagReport.read")
+			.contentType(MediaType.APPLICATION_JSON)
+			.content("{\"action\":\"pause\"}")).hasStatus(HttpStatus.BAD_REQUEST)
+			.bodyJson()
+			.extractingPath("$.reason")
+			.asString()
+			.contains("No running instance has scheduled the job 'flagReport.read'");
 	}
 
 	@Test

@@ -3,11 +3,13 @@ package dev.kvserver.spring.boot.autoconfigure;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.spring.boot.internal.actuator.KvClientEndpoint;
 import dev.kvserver.spring.boot.internal.actuator.KvJobsEndpoint;
+import dev.kvserver.spring.boot.internal.actuator.KvJobsEndpointWebExtension;
 import dev.kvserver.spring.boot.internal.actuator.SecretSanitizer;
 import dev.kvserver.spring.boot.job.KvJobs;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
+import org.springframework.boot.actuate.autoconfigure.endpoint.expose.EndpointExposure;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -48,6 +50,14 @@ public final class KvClientEndpointAutoConfiguration {
 	@ConditionalOnAvailableEndpoint
 	KvJobsEndpoint kvJobsEndpoint(KvJobs jobs) {
 		return new KvJobsEndpoint(jobs);
+	}
+
+	@Bean
+	@ConditionalOnBean(KvJobsEndpoint.class)
+	@ConditionalOnMissingBean
+	@ConditionalOnAvailableEndpoint(exposure = EndpointExposure.WEB)
+	KvJobsEndpointWebExtension kvJobsEndpointWebExtension(KvJobsEndpoint endpoint) {
+		return new KvJobsEndpointWebExtension(endpoint);
 	}
 
 }

@@ -18,7 +18,8 @@ public interface KvJob {
 
 	/**
 	 * Returns the name of the job.
-	 * @return the names of its bean and its method, as in {@code invoices.send}
+	 * @return the name that its annotation gives it, or else the names of its bean and
+	 * its method, as in {@code invoices.send}
 	 */
 	String name();
 

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
  * Lists, runs and pauses the application's jobs, which are the methods with both
  * {@code @Scheduled} and {@code @KvLeaderOnly}. It works in any instance, including one
  * that has not scheduled the job. A job is named after its bean and its method, as in
- * {@code invoices.send}.
+ * {@code invoices.send}, unless its annotation gives it a name.
  * <p>
  * The bean covers the role {@code spring.application.name}, and each role for which this
  * instance is a candidate. Use {@link #ofRole} for any other.
@@ -47,8 +47,8 @@ public interface KvJobs {
 	 * stops a moment after this method has returned. Does nothing if the job is paused.
 	 * @param name the name of the job
 	 * @throws IllegalArgumentException as for {@link #run}
-	 * @throws IllegalStateException if a candidate would ignore the pause, as one of
-	 * release 0.3.0 does
+	 * @throws IllegalStateException if a candidate would ignore the pause, because it has
+	 * not listed its jobs in the store
 	 */
 	void pause(String name);
 

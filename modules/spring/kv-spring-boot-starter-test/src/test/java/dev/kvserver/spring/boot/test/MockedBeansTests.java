@@ -1,10 +1,12 @@
 package dev.kvserver.spring.boot.test;
 
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.spring.boot.data.KvTemplate;
+import dev.kvserver.spring.boot.job.KvJobs;
 import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import dev.kvserver.spring.boot.listener.KvListener;
 import org.junit.jupiter.api.Nested;
@@ -18,6 +20,9 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Primary;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.bean.override.mockito.MockitoBean;
@@ -66,6 +71,39 @@ class MockedBeansTests {
 		@Test
 		void contextStartsWithoutAStore(@Autowired Job job) {
 			assertThat(job.run()).isEmpty();
+		}
+
+	}
+
+	@Nested
+	@MockitoBean(types = TaskScheduler.class)
+	@Import(Drafts.class)
+	class MockedScheduler {
+
+		@Test
+		void jobOnlyRunsWhenTheTestCallsIt(@Autowired Drafts drafts, @Autowired KvJobs jobs) {
+			assertThat(drafts.runs()).isZero();
+			drafts.deleteAll();
+			assertThat(drafts.runs()).isOne();
+			assertThatThrownBy(() -> jobs.ofRole("drafts").run("drafts").join())
+				.hasMessageContaining("call the job's method instead");
+		}
+
+	}
+
+	@EnableScheduling
+	static class Drafts {
+
+		private final AtomicInteger runs = new AtomicInteger();
+
+		@KvLeaderOnly(value = "drafts", name = "drafts")
+		@Scheduled(fixedRateString = "1d")
+		void deleteAll() {
+			this.runs.incrementAndGet();
+		}
+
+		int runs() {
+			return this.runs.get();
 		}
 
 	}

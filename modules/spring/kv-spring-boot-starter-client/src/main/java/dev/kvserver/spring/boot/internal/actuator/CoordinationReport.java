@@ -1,6 +1,11 @@
 package dev.kvserver.spring.boot.internal.actuator;
 
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
@@ -9,7 +14,10 @@ import dev.kvserver.spring.boot.internal.discovery.ApplicationRegistration.Servi
 import dev.kvserver.spring.boot.internal.job.JobRegistry;
 import dev.kvserver.spring.boot.internal.job.JobReport;
 import dev.kvserver.spring.boot.internal.job.JobState;
+import dev.kvserver.spring.boot.internal.job.StoredJobs;
 import dev.kvserver.spring.boot.leader.KvLeadership;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 
@@ -18,12 +26,18 @@ import org.springframework.beans.factory.BeanFactory;
  *
  * @param identity name of this instance that other instances see
  * @param roles roles for which this instance is a candidate
- * @param jobs jobs that this instance has scheduled, with their last turn in any instance
+ * @param jobs jobs of all instances, with their last turn; only those of this instance if
+ * the store does not respond
  * @param locks locks that this instance holds
  * @param services services that this instance provides
  */
 public record CoordinationReport(String identity, List<Role> roles, List<JobReport> jobs, List<Lock> locks,
 		List<Service> services) {
+
+	/** The report is also needed while the store is unavailable. */
+	private static final Duration MAX_WAIT_FOR_JOBS = Duration.ofSeconds(2);
+
+	private static final Log logger = LogFactory.getLog(CoordinationReport.class);
 
 	static @Nullable CoordinationReport of(BeanFactory beans) {
 		KvLeadership leadership = beans.getBeanProvider(KvLeadership.class).getIfAvailable();
@@ -32,12 +46,25 @@ public record CoordinationReport(String identity, List<Role> roles, List<JobRepo
 			return null;
 		}
 		ApplicationRegistration registration = beans.getBeanProvider(ApplicationRegistration.class).getIfAvailable();
-		JobRegistry jobs = beans.getBeanProvider(JobRegistry.class).getIfAvailable();
 		return new CoordinationReport(leadership.identity(),
-				leadership.roles().stream().sorted().map((role) -> Role.of(leadership, role)).toList(),
-				(jobs != null) ? jobs.jobs().stream().map(JobState::report).toList() : List.of(),
+				leadership.roles().stream().sorted().map((role) -> Role.of(leadership, role)).toList(), jobs(beans),
 				locks.held().stream().map((hold) -> new Lock(hold.name(), hold.token())).toList(),
 				(registration != null) ? registration.services() : List.of());
+	}
+
+	private static List<JobReport> jobs(BeanFactory beans) {
+		Set<JobReport> jobs = new TreeSet<>(Comparator.comparing(JobReport::role).thenComparing(JobReport::name));
+		beans.getBeanProvider(JobRegistry.class)
+			.ifAvailable((own) -> own.jobs().stream().map(JobState::report).forEach(jobs::add));
+		try {
+			beans.getBeanProvider(StoredJobs.class)
+				.ifAvailable((all) -> jobs
+					.addAll(all.reports().orTimeout(MAX_WAIT_FOR_JOBS.toMillis(), TimeUnit.MILLISECONDS).join()));
+		}
+		catch (RuntimeException ex) {
+			logger.debug("The jobs of other instances cannot be read", ex);
+		}
+		return List.copyOf(jobs);
 	}
 
 	/**

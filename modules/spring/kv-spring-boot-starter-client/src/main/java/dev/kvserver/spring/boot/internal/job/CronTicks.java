@@ -58,7 +58,7 @@ final class CronTicks implements Trigger, Runnable {
 		Runnable attempt = this.current.get();
 		Instant time = this.times.peek();
 		if (time != null && (attempt == null || time.isBefore(now.plus(MAX_DRIFT))) && this.times.remove(time)) {
-			this.runner.job().announce(this.cron.latest(time, now), false);
+			this.runner.job().announce(this.cron.latest(time, now));
 			attempt = this.runner.newAttempt();
 			this.current.set(attempt);
 		}

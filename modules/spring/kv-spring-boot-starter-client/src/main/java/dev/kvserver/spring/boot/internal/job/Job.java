@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.spring.boot.internal.job.JobSchedule.Cron;
 import dev.kvserver.spring.boot.internal.job.JobSchedule.Interval;
 import dev.kvserver.spring.boot.internal.job.Omission.Reason;
 import dev.kvserver.spring.boot.internal.leader.Turn;
@@ -44,11 +45,14 @@ final class Job {
 	/** How long a record outlives its job, in addition to the job's period. */
 	static final Duration RETENTION = Duration.ofDays(30);
 
+	/** Stands for a revision after which nothing has changed. */
+	private static final long ANY_REVISION = Long.MAX_VALUE - 1;
+
 	private static final Log logger = LogFactory.getLog(Job.class);
 
 	private final String name;
 
-	private final Host host;
+	private final JobHost host;
 
 	/** The schedules whose turns are recorded. */
 	private final List<JobSchedule> schedules = new CopyOnWriteArrayList<>();
@@ -60,6 +64,8 @@ final class Job {
 	private final AtomicReference<@Nullable Announced> announced = new AtomicReference<>();
 
 	private final TurnLock lock = new TurnLock();
+
+	private final KnownKeys keys = new KnownKeys();
 
 	/** A frequent job has no key until somebody requests a turn. */
 	private volatile boolean hasKey;
@@ -77,7 +83,7 @@ final class Job {
 
 	private Duration retryDelay = Duration.ZERO;
 
-	Job(String name, Host host) {
+	Job(String name, JobHost host) {
 		this.name = name;
 		this.host = host;
 	}
@@ -86,18 +92,51 @@ final class Job {
 		this.schedules.add(schedule);
 	}
 
+	/** Keeps a turn of that schedule which the scheduler has not got round to. */
 	void remove(JobSchedule schedule) {
-		this.schedules.remove(schedule);
+		Instant due = latestTurn(schedule);
+		if (this.schedules.remove(schedule) && due != null) {
+			announce(due);
+		}
+	}
+
+	/** Notes that the time of a cron turn has come. */
+	void announce(Instant time) {
+		announce(new Announced(time, false));
 	}
 
 	/**
-	 * Notes that a time has come at which the job should run.
-	 * @param own whether the turn belongs to this instance alone, so that no other can
-	 * have run it
+	 * Announces a turn that belongs to this instance, so that no other can have run it.
 	 */
-	void announce(Instant time, boolean own) {
-		this.announced
-			.updateAndGet((old) -> (old == null || time.isAfter(old.time())) ? new Announced(time, own) : old);
+	void announceOwn(Instant time) {
+		announce(new Announced(time, true));
+	}
+
+	private void announce(Announced turn) {
+		this.announced.updateAndGet((old) -> (old == null || turn.time().isAfter(old.time())) ? turn : old);
+	}
+
+	/**
+	 * Returns the latest cron turn that is due and has not begun in any instance, as far
+	 * as this one knows. It need not have been announced, since the scheduler may be
+	 * busy.
+	 */
+	@Nullable Instant dueCronTurn() {
+		Announced waiting = this.announced.get();
+		Instant latest = record().latest();
+		return Stream
+			.concat(Stream.ofNullable((waiting != null && !waiting.own()) ? waiting.time() : null),
+					this.schedules.stream().flatMap((schedule) -> Stream.ofNullable(latestTurn(schedule))))
+			.filter((turn) -> !this.paused && turn.isAfter(latest) && !turn.isBefore(this.resumed))
+			.max(Comparator.naturalOrder())
+			.orElse(null);
+	}
+
+	/** Returns the latest due turn of a cron schedule that the record does not cover. */
+	private @Nullable Instant latestTurn(JobSchedule schedule) {
+		JobRecord record = record();
+		Instant after = later(later(record.latest(), record.keptSince()), later(schedule.start(), this.resumed));
+		return (schedule instanceof Cron cron) ? cron.latestBetween(after, now()) : null;
 	}
 
 	/** Notes when a pause ends, since no runner may have seen its turns. */
@@ -145,6 +184,23 @@ final class Job {
 		return remember(JobRecord.parse(value));
 	}
 
+	/** Notes a change of the record's key that the watch has reported. */
+	@SuppressWarnings("FutureReturnValueIgnored") // the instances still remember the
+													// record
+	void recordChanged(String value, long revision) {
+		this.keys.recordChanged(revision);
+		JobRecord record = remember(value);
+		KvOwnership claim = JobRecord.isRequest(value) ? this.host.claim() : null;
+		if (claim != null && !record.equals(JobRecord.NONE)) {
+			this.host.writeCopy(claim, record, revision);
+		}
+	}
+
+	/** Notes that the watch has reported a change of the pause, the note or the copy. */
+	void otherKeyChanged(long revision) {
+		this.keys.otherKeyChanged(revision);
+	}
+
 	private JobRecord remember(@Nullable JobRecord seen) {
 		Instant limit = now().plus(MAX_CLOCK_DIFFERENCE);
 		return this.known.updateAndGet((old) -> {
@@ -154,12 +210,13 @@ final class Job {
 	}
 
 	/**
-	 * In the runner, brings the record up to date, and returns whether a turn is due. If
+	 * In the runner, brings the record up to date, and reserves the turn that is due. If
 	 * none is, asks to be woken for the next one. Blocks.
+	 * @return whether a turn can begin
 	 */
-	synchronized boolean isDue() {
+	synchronized boolean prepareTurn() {
 		try {
-			return this.lock.reserve(findDueTurn(false) != null);
+			return this.lock.reserve(reconcile(Demand.IF_DUE) != null);
 		}
 		catch (RuntimeException ex) {
 			retry(ex);
@@ -167,13 +224,10 @@ final class Job {
 		}
 	}
 
-	/**
-	 * Records and returns the turn that is due, if there is one. Blocks.
-	 * @param again whether a turn is due regardless of the schedule
-	 */
-	synchronized @Nullable Turn begin(boolean again) {
+	/** Records and returns a turn, unless none is due or can begin. Blocks. */
+	synchronized @Nullable Turn begin(Demand demand) {
 		try {
-			Due due = findDueTurn(again);
+			Due due = reconcile(demand);
 			return this.lock.reserve(due != null) ? begin(requireNonNull(due)) : null;
 		}
 		catch (RuntimeException ex) {
@@ -193,7 +247,7 @@ final class Job {
 			reportOmissions(due.record(), due.time());
 			JobRecord begun = due.record().begin(due.time(), this.host.identity());
 			this.unconfirmed = begun;
-			Stored written = write(due.claim(), due.stored(), begun).join();
+			JobKeys written = write(due.claim(), due.stored(), begun).join();
 			this.unconfirmed = null;
 			this.retryDelay = Duration.ZERO;
 			this.announced.updateAndGet((old) -> (old != null && old.time().isAfter(due.time())) ? old : null);
@@ -209,18 +263,25 @@ final class Job {
 	}
 
 	/** What is not written here is written, or reported, by the next check. */
-	private CompletableFuture<?> end(KvOwnership claim, Stored stored, JobRecord begun, KvJobOutcome outcome) {
+	private CompletableFuture<?> end(KvOwnership claim, JobKeys stored, JobRecord begun, KvJobOutcome outcome) {
 		CompletableFuture<?> written = CompletableFuture.completedFuture(null);
 		if (outcome != KvJobOutcome.UNFINISHED) {
 			JobRecord ended = begun.end(outcome, now());
 			remember(ended);
-			written = written.thenCompose((_) -> write(claim, stored, ended));
+			written = written.thenCompose((_) -> writeEnd(claim, stored, ended));
 		}
 		return written.handle((_, _) -> {
 			this.lock.leaveRecorded();
 			this.host.wakeAt(now());
 			return null;
 		});
+	}
+
+	/** A request may have taken the record's place, and has to stay for its own turn. */
+	private CompletableFuture<JobKeys> writeEnd(KvOwnership claim, JobKeys stored, JobRecord ended) {
+		return write(claim, stored, ended).exceptionallyCompose((failure) -> isConflict(failure)
+				? this.host.writeCopy(claim, ended, ANY_REVISION).thenApply((_) -> stored)
+				: CompletableFuture.failedFuture(failure));
 	}
 
 	/** Begins a turn of a frequent schedule, unless a recorded one runs or waits. */
@@ -233,13 +294,16 @@ final class Job {
 		};
 	}
 
-	private @Nullable Due findDueTurn(boolean again) {
+	/**
+	 * Brings the keys in line with what this instance knows, and returns the due turn.
+	 */
+	private @Nullable Due reconcile(Demand demand) {
 		KvOwnership claim = this.host.claim();
 		if (claim == null || this.lock.hasRecordedTurn() || !(isRecorded() || this.hasKey)) {
 			return null;
 		}
-		Stored stored = this.host.read();
-		notePause(stored.paused());
+		JobKeys stored = currentKeys(claim);
+		remember(stored.replaced());
 		remember(stored.formerValue());
 		JobRecord last = remember(stored.value());
 		JobRecord record = last.keptBy(claim.token(), now());
@@ -248,6 +312,10 @@ final class Job {
 		}
 		if (last.outcome() == KvJobOutcome.RUNNING) {
 			record = record.end(KvJobOutcome.UNFINISHED, now());
+		}
+		Instant noted = stored.notedTurn();
+		if (noted != null && isLatestTurn(noted)) {
+			announce(noted);
 		}
 		Scheduled scheduled = scheduledTurn(record);
 		if (scheduled != null && (stored.paused() || scheduled.due().isBefore(this.resumed))) {
@@ -259,17 +327,37 @@ final class Job {
 			stored = write(claim, stored, record).join();
 		}
 		remember(record);
+		if (!stored.note().isEmpty() && (scheduled == null || !scheduled.time().equals(noted))) {
+			this.host.dropNote(stored.note());
+		}
 		if (last.outcome() == KvJobOutcome.RUNNING) {
 			logger.warn("The job %s did not finish its turn of %s in the instance %s. The turn is %s".formatted(
 					Text.quote(this.name), last.turn(), Text.quote(last.instance()),
 					this.host.isRepeatable() ? "repeated" : "not repeated, since the job is not declared repeatable"));
 		}
-		Instant time = (scheduled != null) ? scheduled.time() : extraTurn(record, stored, again);
+		Instant time = (scheduled != null) ? scheduled.time() : extraTurn(record, stored, demand);
 		if (time == null) {
 			this.retryDelay = Duration.ZERO;
 			return null;
 		}
 		return new Due(claim, stored, record, time);
+	}
+
+	private JobKeys currentKeys(KvOwnership claim) {
+		JobKeys current = this.paused ? null : this.keys.current(claim.token());
+		if (current == null) {
+			current = this.host.read();
+			notePause(current.paused());
+			this.keys.wereRead(claim.token(), current);
+		}
+		return current;
+	}
+
+	/** Whether no cron turn has fallen due after the given one. */
+	private boolean isLatestTurn(Instant turn) {
+		Instant now = now();
+		return turn.isBefore(now.plus(MAX_CLOCK_DIFFERENCE)) && this.schedules.stream()
+			.noneMatch((schedule) -> schedule instanceof Cron cron && cron.hasTurnBetween(turn, now));
 	}
 
 	/** Returns the turn that one of the schedules has made due. */
@@ -289,11 +377,11 @@ final class Job {
 	}
 
 	/** Returns the time of a requested or repeated turn, or waits for the next turn. */
-	private @Nullable Instant extraTurn(JobRecord record, Stored stored, boolean again) {
+	private @Nullable Instant extraTurn(JobRecord record, JobKeys stored, Demand demand) {
 		Instant now = now();
 		boolean repeat = this.host.isRepeatable() && record.outcome() == KvJobOutcome.UNFINISHED && !stored.paused();
 		Instant next = repeat ? ready() : nextOfIntervals(record);
-		if (again || stored.isRequest() || (repeat && !now.isBefore(next))) {
+		if (demand == Demand.AGAIN || stored.isRequest() || (repeat && !now.isBefore(next))) {
 			return now.isAfter(record.turn()) ? now : record.turn().plusMillis(1);
 		}
 		if (next != null) {
@@ -336,20 +424,29 @@ final class Job {
 		this.reported = time.minusMillis(1);
 	}
 
-	private CompletableFuture<Stored> write(KvOwnership claim, Stored expected, JobRecord record) {
+	private CompletableFuture<JobKeys> write(KvOwnership claim, JobKeys expected, JobRecord record) {
 		Duration period = intervals().map(Interval::period).max(Comparator.naturalOrder()).orElse(Duration.ZERO);
-		return this.host.write(claim, expected, record, RETENTION.plus(period));
+		// If the write fails, it is unknown what the keys hold.
+		this.keys.forget();
+		return this.host.write(claim, expected, record, RETENTION.plus(period)).thenApply((written) -> {
+			this.keys.wereWritten(written);
+			return written;
+		});
+	}
+
+	private static boolean isConflict(Throwable failure) {
+		return Futures.cause(failure) instanceof ConcurrentModificationException;
 	}
 
 	private void retry(RuntimeException failure) {
-		this.lock.reserve(false);
+		this.lock.cancelReservation();
 		Duration longer = this.retryDelay.multipliedBy(2).plusSeconds(1);
 		this.retryDelay = (longer.compareTo(MAX_RETRY_DELAY) < 0) ? longer : MAX_RETRY_DELAY;
 		if (this.host.claim() == null) {
 			return;
 		}
 		// A request or a pause can arrive at any time, and leads to another check.
-		if (!(Futures.cause(failure) instanceof ConcurrentModificationException)) {
+		if (!isConflict(failure)) {
 			logger.warn("The job " + Text.quote(this.name) + " waits, since its record cannot be updated", failure);
 		}
 		this.host.wakeAt(now().plus(this.retryDelay));
@@ -359,51 +456,14 @@ final class Job {
 		return this.host.now().truncatedTo(ChronoUnit.MILLIS);
 	}
 
-	/** The clock, the claim, the keys and the scheduler of a job. */
-	interface Host {
+	/** Why a turn should begin. */
+	enum Demand {
 
-		Instant now();
+		/** A schedule or a request may have made it due. */
+		IF_DUE,
 
-		String identity();
-
-		boolean isRepeatable();
-
-		/**
-		 * Returns the right to run the job, or {@code null} if another instance has it.
-		 */
-		@Nullable KvOwnership claim();
-
-		/** Reads the job's keys linearizably. */
-		Stored read();
-
-		/**
-		 * Writes the record, without blocking.
-		 * @return the new state of the keys; fails with a
-		 * {@link ConcurrentModificationException} if the claim has ended, if the record
-		 * has changed, or if a turn would begin after an unexpected pause
-		 */
-		CompletableFuture<Stored> write(KvOwnership claim, Stored expected, JobRecord record, Duration timeToLive);
-
-		/** Runs the job at that time if it is due then. Replaces an earlier request. */
-		void wakeAt(Instant time);
-
-		void report(Omission omission);
-
-	}
-
-	/**
-	 * The keys of a job. A key that does not exist has an empty value.
-	 *
-	 * @param revision the revision of the store at which they had this state
-	 * @param value the value of the record's key
-	 * @param formerValue the value of the key that release 0.3.0 uses for a scoped bean
-	 * @param paused whether the job is paused
-	 */
-	record Stored(long revision, String value, String formerValue, boolean paused) {
-
-		boolean isRequest() {
-			return JobRecord.isRequest(this.value) || JobRecord.isRequest(this.formerValue);
-		}
+		/** The method is called again within one attempt, whatever the schedule says. */
+		AGAIN
 
 	}
 
@@ -414,7 +474,7 @@ final class Job {
 	private record Scheduled(Instant due, Instant time) {
 	}
 
-	private record Due(KvOwnership claim, Stored stored, JobRecord record, Instant time) {
+	private record Due(KvOwnership claim, JobKeys stored, JobRecord record, Instant time) {
 	}
 
 }

@@ -33,6 +33,7 @@ import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
+import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
@@ -44,8 +45,8 @@ import org.jspecify.annotations.Nullable;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 
 /**
- * The keys of a role's jobs: their records, their pauses, and the candidates' lists. The
- * methods block unless they return a future or a watch. Thread-safe.
+ * The keys of a role's jobs: their records, pauses and notes, and the candidates' lists.
+ * The methods block unless they return a future or a watch. Thread-safe.
  */
 final class JobFolder {
 
@@ -56,12 +57,16 @@ final class JobFolder {
 
 	private static final String PAUSED = "%paused/";
 
+	private static final String DUE = "%due/";
+
+	private static final String REPLACED = "%replaced/";
+
 	/** The lease of the candidate, and the number of a further list. */
 	private static final Pattern LIST = Pattern.compile(LISTS + "(\\p{XDigit}{1,16})(?:-(\\d{1,9}))?");
 
 	/**
-	 * Begins the key under which release 0.3.0 has the record of a scoped bean. If that
-	 * key exists, it is written too, so that a rollback repeats no turn.
+	 * Begins the key under which a store can have an older record of a scoped bean. If
+	 * that key exists, it is written too, so that a rollback repeats no turn.
 	 */
 	private static final String FORMER = "scopedTarget.";
 
@@ -128,7 +133,21 @@ final class JobFolder {
 
 	/** Returns the job that a key pauses, or {@code null} for any other key. */
 	@Nullable String jobOfPause(String key) {
-		String start = this.folder + PAUSED;
+		return jobBelow(PAUSED, key);
+	}
+
+	/** Returns the job whose note has a key, or {@code null} for any other key. */
+	@Nullable String jobOfNote(String key) {
+		return jobBelow(DUE, key);
+	}
+
+	/** Returns the job whose record has its copy in a key, or else {@code null}. */
+	@Nullable String jobOfCopy(String key) {
+		return jobBelow(REPLACED, key);
+	}
+
+	private @Nullable String jobBelow(String subfolder, String key) {
+		String start = this.folder + subfolder;
 		return key.startsWith(start) ? unescape(key.substring(start.length())) : null;
 	}
 
@@ -136,8 +155,8 @@ final class JobFolder {
 		return copyFromUtf8(this.folder + KeyNames.escape(job));
 	}
 
-	private ByteString pauseKey(String job) {
-		return copyFromUtf8(this.folder + PAUSED + KeyNames.escape(job));
+	private ByteString key(String subfolder, String job) {
+		return copyFromUtf8(this.folder + subfolder + KeyNames.escape(job));
 	}
 
 	Roster readRoster() {
@@ -146,10 +165,12 @@ final class JobFolder {
 		Map<Long, Map<Integer, JobList>> lists = new HashMap<>();
 		Set<String> paused = new HashSet<>();
 		Map<String, String> values = new HashMap<>();
+		Map<String, String> copies = new HashMap<>();
 		for (KvEntry entry : entries(found, 1)) {
 			Matcher list = LIST.matcher(entry.keyText().substring(this.folder.length()));
 			String pause = jobOfPause(entry.keyText());
 			String record = jobOfRecord(entry.keyText());
+			String copy = jobOfCopy(entry.keyText());
 			if (list.matches()) {
 				lists.computeIfAbsent(Long.parseUnsignedLong(list.group(1), 16), (_) -> new HashMap<>())
 					.put((list.group(2) != null) ? Integer.parseInt(list.group(2)) : 0, parseList(entry));
@@ -157,10 +178,14 @@ final class JobFolder {
 			else if (pause != null) {
 				paused.add(pause);
 			}
+			else if (copy != null) {
+				copies.put(copy, entry.text());
+			}
 			else if (record != null && (entry.key().equals(recordKey(record)) || !values.containsKey(record))) {
 				values.put(record, entry.text());
 			}
 		}
+		values.replaceAll((job, value) -> JobRecord.isRequest(value) ? copies.getOrDefault(job, value) : value);
 		List<Candidate> candidates = entries(found, 0).stream()
 			.filter((entry) -> entry.keyText().indexOf('/', this.election.length()) < 0)
 			.map((entry) -> new Candidate(entry.createRevision(), entry.lease(), entry.text(),
@@ -192,17 +217,18 @@ final class JobFolder {
 		this.writer.execute(Write.of(request.build()).idempotent().usingReserve());
 	}
 
-	/** See {@link Job.Host#read}. */
-	Job.Stored read(String job, boolean scoped) {
-		TxnResponse found = read(Stream.of(recordKey(job), pauseKey(job), recordKey(FORMER + job))
-			.limit(scoped ? 3 : 2)
-			.map(Requests::getOp));
-		return new Job.Stored(found.getHeader().getRevision(), text(found, 0), scoped ? text(found, 2) : "",
-				!entries(found, 1).isEmpty());
+	/** See {@link JobHost#read}. */
+	JobKeys read(String job, boolean scoped) {
+		TxnResponse found = read(
+				Stream.of(recordKey(job), key(REPLACED, job), key(DUE, job), key(PAUSED, job), recordKey(FORMER + job))
+					.limit(scoped ? 5 : 4)
+					.map(Requests::getOp));
+		return new JobKeys(found.getHeader().getRevision(), text(found, 0), scoped ? text(found, 4) : "",
+				text(found, 1), text(found, 2), !entries(found, 3).isEmpty());
 	}
 
-	/** See {@link Job.Host#write}. */
-	CompletableFuture<Job.Stored> write(String job, KvOwnership claim, Job.Stored expected, JobRecord record,
+	/** See {@link JobHost#write}. */
+	CompletableFuture<JobKeys> write(String job, KvOwnership claim, JobKeys expected, JobRecord record,
 			Duration timeToLive) {
 		String value = record.format();
 		boolean former = !expected.formerValue().isEmpty();
@@ -212,7 +238,10 @@ final class JobFolder {
 			keys.forEach((key) -> request.addCompare(Requests.notModifiedAfter(key, expected.revision()))
 				.addSuccess(Requests.putOp(key, copyFromUtf8(value), lease)));
 			if (record.outcome() == KvJobOutcome.RUNNING && !expected.paused()) {
-				request.addCompare(Requests.createdAt(pauseKey(job), 0));
+				request.addCompare(Requests.createdAt(key(PAUSED, job), 0));
+			}
+			if (expected.isRequest() || !expected.replaced().isEmpty()) {
+				request.addSuccess(Requests.deleteOp(key(REPLACED, job)));
 			}
 			return request.build();
 		}).idempotent();
@@ -221,11 +250,48 @@ final class JobFolder {
 			if (!response.getSucceeded()) {
 				throw new ConcurrentModificationException("The job's keys have changed, or its claim has ended");
 			}
-			return new Job.Stored(response.getHeader().getRevision(), value, former ? value : "", expected.paused());
+			return expected.with(record, response.getHeader().getRevision());
 		});
 	}
 
-	/** Replaces a record with a request. The instances remember the record. */
+	/** See {@link JobHost#writeCopy}. */
+	CompletableFuture<?> writeCopy(String job, KvOwnership claim, JobRecord record, long revision) {
+		ByteString key = key(REPLACED, job);
+		Write write = Write
+			.expiring(deadline(Job.RETENTION),
+					(lease) -> TxnRequest.newBuilder()
+						.addCompare(claim.condition())
+						.addCompare(Requests.notModifiedAfter(recordKey(job), revision))
+						.addCompare(Requests.notModifiedAfter(key, revision))
+						.addSuccess(Requests.putOp(key, copyFromUtf8(record.format()), lease))
+						.build())
+			.idempotent();
+		return this.writer.submit(write.usingReserve());
+	}
+
+	/** Writes the note of a due turn, unless there is one of a later turn. */
+	CompletableFuture<?> writeNote(String job, Instant turn) {
+		ByteString key = key(DUE, job);
+		ByteString note = copyFromUtf8(turn.toString());
+		Compare isLater = Requests.hasValue(key, note).toBuilder().setResult(Compare.CompareResult.GREATER).build();
+		Write write = Write
+			.expiring(deadline(Job.RETENTION),
+					(lease) -> TxnRequest.newBuilder()
+						.addCompare(isLater)
+						.addFailure(Requests.putOp(key, note, lease))
+						.build())
+			.idempotent();
+		return this.writer.submit(write.usingReserve());
+	}
+
+	/** See {@link JobHost#dropNote}. */
+	CompletableFuture<?> dropNote(String job, String note) {
+		ByteString key = key(DUE, job);
+		TxnRequest delete = Requests.txnIf(Requests.hasValue(key, copyFromUtf8(note)), Requests.deleteOp(key));
+		return this.writer.submit(Write.of(delete).idempotent());
+	}
+
+	/** Replaces a record with a request. The runner then writes a copy of the record. */
 	void request(String job) {
 		Write write = Write
 			.expiring(deadline(Job.RETENTION),
@@ -237,8 +303,8 @@ final class JobFolder {
 	}
 
 	void setPaused(String job, boolean paused) {
-		RequestOp change = paused ? Requests.putOp(pauseKey(job), ByteString.EMPTY, 0)
-				: Requests.deleteOp(pauseKey(job));
+		RequestOp change = paused ? Requests.putOp(key(PAUSED, job), ByteString.EMPTY, 0)
+				: Requests.deleteOp(key(PAUSED, job));
 		this.writer.execute(Write.of(change).atMostOnce(WriteEvidence.NONE).usingReserve());
 	}
 

@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param turn the time of the last turn, which increases with each turn
  * @param outcome the state of that turn
- * @param previous while that turn runs, the outcome of the one before. Its end is not
- * written if a request has replaced the record
+ * @param previous while that turn runs, the outcome of the one before, whose end is only
+ * written to a copy if a request has replaced the record
  * @param instance the identity of the instance that began it
  * @param ended when it ended
  * @param lastSuccess when the last successful turn ended
  * @param lastUnfinished when a turn was last found to be unfinished
  * @param skipped the time of the last turn that fell into a pause
  * @param keptSince when the record was created. An earlier turn may have run unrecorded
- * @param leader the token of the last runner. Release 0.3.0 ignores a record without it
+ * @param leader the token of the last runner. Older releases ignore a record without it
  */
 record JobRecord(Instant turn, KvJobOutcome outcome, KvJobOutcome previous, String instance, Instant ended,
 		Instant lastSuccess, Instant lastUnfinished, Instant skipped, Instant keptSince, long leader) {

@@ -4,6 +4,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
+import dev.kvserver.api.internal.Text;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.scheduling.TaskScheduler;
@@ -21,6 +24,8 @@ import org.springframework.scheduling.config.Task;
  * schedule that is turned off has no task.
  */
 final class JobRegistrar extends ScheduledTaskRegistrar {
+
+	private static final Log logger = LogFactory.getLog(JobRegistrar.class);
 
 	private static final ScopedValue<Supplier<@Nullable JobTask>> DECLARATION = ScopedValue.newInstance();
 
@@ -85,6 +90,24 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
 			this.waiting.put(task, job);
 		}
 		return JobScheduler.scheduling(job, scheduling);
+	}
+
+	/**
+	 * Schedules the tasks that the configurers have left in place. This instance does not
+	 * have the jobs that still wait afterwards.
+	 */
+	@Override
+	public void afterPropertiesSet() {
+		super.afterPropertiesSet();
+		for (JobTask job : this.waiting.values()) {
+			logger.warn("""
+					A SchedulingConfigurer has removed or replaced a task of the job %s, so this instance does not \
+					run that schedule as a job. A replacement only runs in the leader, has no record, and cannot be \
+					paused. To wrap the turns of a job, give the scheduler a TaskDecorator"""
+				.formatted(Text.quote(job.method().name())));
+			job.withdraw();
+		}
+		this.waiting.clear();
 	}
 
 	@Override

@@ -7,13 +7,17 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 
 import dev.kvserver.spring.boot.internal.leader.LeadershipLifecycle;
+import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
 
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 
 /** The jobs of a context and of its children. Thread-safe. */
-public final class JobRegistry implements SmartInitializingSingleton, DisposableBean {
+public final class JobRegistry extends PhasedLifecycle implements SmartInitializingSingleton, DisposableBean {
+
+	/** Stops after the hand-over of the leadership, during which turns can fall due. */
+	private static final int PHASE = DEFAULT_PHASE - 101;
 
 	private final ObjectProvider<LeadershipLifecycle> leadership;
 
@@ -23,6 +27,7 @@ public final class JobRegistry implements SmartInitializingSingleton, Disposable
 	};
 
 	public JobRegistry(ObjectProvider<LeadershipLifecycle> leadership) {
+		super(PHASE);
 		this.leadership = leadership;
 	}
 
@@ -94,6 +99,17 @@ public final class JobRegistry implements SmartInitializingSingleton, Disposable
 
 	private RoleJobs role(String name) {
 		return this.roles.computeIfAbsent(name, RoleJobs::new);
+	}
+
+	@Override
+	public void start() {
+		setRunning(true);
+	}
+
+	@Override
+	public void stop() {
+		setRunning(false);
+		this.roles.values().forEach(RoleJobs::handOverDueTurns);
 	}
 
 	@Override

@@ -11,7 +11,7 @@ import static dev.kvserver.spring.boot.internal.job.JobRecord.orNull;
  * if it has not occurred.
  *
  * @param role the role whose candidates run the job
- * @param name the names of the bean and the method
+ * @param name the name of the job
  * @param paused whether the job's schedule is suspended
  * @param turn the time of the last recorded turn
  * @param outcome {@code none}, {@code running}, {@code succeeded}, {@code failed} or

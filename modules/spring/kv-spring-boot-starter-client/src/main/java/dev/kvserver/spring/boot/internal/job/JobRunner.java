@@ -25,7 +25,7 @@ import org.springframework.scheduling.Trigger;
  * so it has the observation and the error handling of any scheduled method. The runner
  * outlives a bean that is refreshed. Thread-safe.
  */
-final class JobRunner implements Job.Host, JobState {
+final class JobRunner implements JobHost, JobState {
 
 	private static final Log logger = LogFactory.getLog(JobRunner.class);
 
@@ -88,7 +88,7 @@ final class JobRunner implements Job.Host, JobState {
 	 * does not wait for the scheduler, whose only thread may be busy with another job.
 	 */
 	void check() {
-		if (this.job.isDue()) {
+		if (this.job.prepareTurn()) {
 			wakeAt(now());
 		}
 	}
@@ -181,14 +181,25 @@ final class JobRunner implements Job.Host, JobState {
 	}
 
 	@Override
-	public Job.Stored read() {
+	public JobKeys read() {
 		return this.role.folder().read(this.name, this.scoped);
 	}
 
 	@Override
-	public CompletableFuture<Job.Stored> write(KvOwnership claim, Job.Stored expected, JobRecord record,
+	public CompletableFuture<JobKeys> write(KvOwnership claim, JobKeys expected, JobRecord record,
 			Duration timeToLive) {
 		return this.role.folder().write(this.name, claim, expected, record, timeToLive);
+	}
+
+	@Override
+	public CompletableFuture<?> writeCopy(KvOwnership claim, JobRecord record, long revision) {
+		return this.role.folder().writeCopy(this.name, claim, record, revision);
+	}
+
+	@Override
+	@SuppressWarnings("FutureReturnValueIgnored") // the next check tries again
+	public void dropNote(String note) {
+		this.role.folder().dropNote(this.name, note);
 	}
 
 	@Override
@@ -231,7 +242,7 @@ final class JobRunner implements Job.Host, JobState {
 
 		@Override
 		public void run() {
-			boolean due = this.tried ? this.begun : JobRunner.this.job.isDue();
+			boolean due = this.tried ? this.begun : JobRunner.this.job.prepareTurn();
 			this.tried = true;
 			JobTask task = task();
 			if (due && task != null) {
@@ -240,7 +251,7 @@ final class JobRunner implements Job.Host, JobState {
 		}
 
 		private @Nullable Turn begin() {
-			Turn turn = JobRunner.this.job.begin(this.begun);
+			Turn turn = JobRunner.this.job.begin(this.begun ? Job.Demand.AGAIN : Job.Demand.IF_DUE);
 			this.begun = turn != null;
 			return followed(turn);
 		}

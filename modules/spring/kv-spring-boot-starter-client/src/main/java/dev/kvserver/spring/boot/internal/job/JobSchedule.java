@@ -76,6 +76,17 @@ sealed interface JobSchedule {
 			return latest;
 		}
 
+		/** Whether a turn lies after one time, and no later than another. */
+		boolean hasTurnBetween(Instant after, Instant last) {
+			Instant first = next(after);
+			return first != null && !first.isAfter(last);
+		}
+
+		/** Returns the latest turn after one time that is no later than another. */
+		@Nullable Instant latestBetween(Instant after, Instant last) {
+			return hasTurnBetween(after, last) ? latest(after, last) : null;
+		}
+
 		/** Begins at a fixed time, so that all instances get the same result. */
 		@Nullable Duration period() {
 			Cron universal = new Cron(this.trigger, ZoneOffset.UTC, this.start);
@@ -107,10 +118,10 @@ sealed interface JobSchedule {
 	/**
 	 * A rate or a delay.
 	 *
-	 * @param fromEnd whether the period counts from the end of a turn
+	 * @param kind from where the period counts
 	 * @param initialDelay counts from the creation of the record
 	 */
-	record Interval(Duration period, boolean fromEnd, Duration initialDelay, Instant start) implements JobSchedule {
+	record Interval(Duration period, Kind kind, Duration initialDelay, Instant start) implements JobSchedule {
 
 		/** Frequent deployments must not keep a job with a long delay from running. */
 		private static final Duration MAX_WARM_UP = Duration.ofMinutes(10);
@@ -123,22 +134,33 @@ sealed interface JobSchedule {
 
 		@Override
 		public @Nullable Instant first(JobRecord record, Instant after) {
-			return (this.fromEnd && record.outcome() == KvJobOutcome.RUNNING) ? null : later(due(record), after);
+			return (this.kind == Kind.DELAY && record.outcome() == KvJobOutcome.RUNNING) ? null
+					: later(due(record), after);
 		}
 
 		@Override
 		public long countSuperseded(Instant first, Instant time) {
-			return this.fromEnd ? 0 : Math.max(0, Duration.between(first, time).dividedBy(this.period));
+			return (this.kind == Kind.DELAY) ? 0 : Math.max(0, Duration.between(first, time).dividedBy(this.period));
 		}
 
 		/** Returns when the turn that follows a record is due. */
 		Instant due(JobRecord record) {
-			Instant last = this.fromEnd ? later(record.latest(), record.ended()) : record.latest();
+			Instant last = (this.kind == Kind.DELAY) ? later(record.latest(), record.ended()) : record.latest();
 			if (!last.equals(JobRecord.NEVER)) {
 				return later(last.plus(this.period), ready());
 			}
 			return this.initialDelay.isPositive() ? later(record.keptSince().plus(this.initialDelay), ready())
 					: ready();
+		}
+
+		enum Kind {
+
+			/** The period counts from the beginning of a turn. */
+			RATE,
+
+			/** The period counts from the end of a turn. */
+			DELAY
+
 		}
 
 	}

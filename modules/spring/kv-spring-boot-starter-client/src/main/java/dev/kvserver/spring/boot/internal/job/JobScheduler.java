@@ -8,6 +8,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import dev.kvserver.spring.boot.internal.job.JobSchedule.Interval.Kind;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.scheduling.TaskScheduler;
@@ -67,44 +68,46 @@ final class JobScheduler implements TaskScheduler {
 			return this.scheduler.schedule(task, startTime);
 		}
 		return job.start(new JobSchedule.Once(startTime), () -> {
-			job.runner().job().announce(startTime, true);
+			job.runner().job().announceOwn(startTime);
 			job.runner().check();
 		}, (each) -> this.scheduler.schedule(each, startTime));
 	}
 
 	@Override
 	public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, Instant startTime, Duration period) {
-		return every(task, period, false, until(startTime),
+		return every(task, period, Kind.RATE, until(startTime),
 				(each) -> this.scheduler.scheduleAtFixedRate(each, startTime, period));
 	}
 
 	@Override
 	public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, Duration period) {
-		return every(task, period, false, Duration.ZERO, (each) -> this.scheduler.scheduleAtFixedRate(each, period));
+		return every(task, period, Kind.RATE, Duration.ZERO,
+				(each) -> this.scheduler.scheduleAtFixedRate(each, period));
 	}
 
 	@Override
 	public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, Instant startTime, Duration delay) {
-		return every(task, delay, true, until(startTime),
+		return every(task, delay, Kind.DELAY, until(startTime),
 				(each) -> this.scheduler.scheduleWithFixedDelay(each, startTime, delay));
 	}
 
 	@Override
 	public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, Duration delay) {
-		return every(task, delay, true, Duration.ZERO, (each) -> this.scheduler.scheduleWithFixedDelay(each, delay));
+		return every(task, delay, Kind.DELAY, Duration.ZERO,
+				(each) -> this.scheduler.scheduleWithFixedDelay(each, delay));
 	}
 
 	private Duration until(Instant time) {
 		return Duration.between(getClock().instant(), time).truncatedTo(ChronoUnit.MILLIS);
 	}
 
-	private @Nullable ScheduledFuture<?> every(Runnable task, Duration period, boolean fromEnd, Duration initialDelay,
+	private @Nullable ScheduledFuture<?> every(Runnable task, Duration period, Kind kind, Duration initialDelay,
 			Function<Runnable, @Nullable ScheduledFuture<?>> schedule) {
 		JobTask job = bind(task);
 		if (job == null) {
 			return schedule.apply(task);
 		}
-		JobSchedule interval = new JobSchedule.Interval(period, fromEnd, initialDelay,
+		JobSchedule interval = new JobSchedule.Interval(period, kind, initialDelay,
 				job.clock().instant().truncatedTo(ChronoUnit.MILLIS));
 		return job.isFrequent(period) ? job.startFrequent(schedule)
 				: job.start(interval, job.runner()::check, schedule);

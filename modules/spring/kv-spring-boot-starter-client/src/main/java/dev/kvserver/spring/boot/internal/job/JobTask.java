@@ -90,14 +90,14 @@ final class JobTask implements SchedulingAwareRunnable {
 	}
 
 	void withdraw() {
-		if (!this.runner.remove(this)) {
-			return;
-		}
+		// The job still needs this task's clock to find a turn that is due.
 		JobSchedule times = this.schedule;
 		if (times != null) {
 			this.runner.job().remove(times);
 		}
-		this.registry.changed();
+		if (this.runner.remove(this)) {
+			this.registry.changed();
+		}
 	}
 
 	boolean isStarted() {

@@ -31,6 +31,8 @@ record Omission(Reason reason, Instant from, Instant to, long superseded) {
 				.formatted(subject, this.from, this.to));
 			case NOT_KEPT -> logger.warn(subject + " does not catch up on its turn of " + this.to
 					+ ", since the job had no record at that time, and the turn may have run");
+			case NO_SUCCESSOR -> logger.warn(subject + " leaves out its turn of " + this.to
+					+ ", since this instance stops before the turn has begun, and no other instance has the job");
 		}
 	}
 
@@ -47,7 +49,10 @@ record Omission(Reason reason, Instant from, Instant to, long superseded) {
 		NOT_SCHEDULED,
 
 		/** The turn is older than the record. */
-		NOT_KEPT
+		NOT_KEPT,
+
+		/** The last instance that has the job stops. */
+		NO_SUCCESSOR
 
 	}
 

@@ -49,6 +49,9 @@ final class RequestedTurn implements KvWatchListener {
 			if (event.key().equals(this.folder.recordKey(this.job))) {
 				changed(event.isDelete() ? "" : event.entry().text());
 			}
+			else if (this.job.equals(this.folder.jobOfCopy(event.keyText())) && !event.isDelete()) {
+				copied(JobRecord.parse(event.text()));
+			}
 		}
 		// A candidate may have had any job until it wrote its list.
 		boolean listsChanged = events.stream().anyMatch((event) -> this.folder.jobOfRecord(event.keyText()) == null);
@@ -70,6 +73,13 @@ final class RequestedTurn implements KvWatchListener {
 				fail("the request was deleted or overwritten", null);
 			}
 			this.begun = record;
+		}
+	}
+
+	/** The turn ends in the record's copy if a further request is waiting. */
+	private void copied(@Nullable JobRecord copy) {
+		if (this.begun != null && copy != null && copy.turn().equals(this.begun.turn())) {
+			ended(copy.outcome());
 		}
 	}
 

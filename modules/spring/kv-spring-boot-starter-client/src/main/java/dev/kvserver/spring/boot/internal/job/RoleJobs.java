@@ -1,11 +1,16 @@
 package dev.kvserver.spring.boot.internal.job;
 
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 import dev.kvserver.api.internal.Text;
@@ -48,6 +53,9 @@ final class RoleJobs implements KvWatchListener {
 	private volatile @Nullable KvWatch watch;
 
 	private volatile @Nullable Roster roster;
+
+	/** The token of the latest candidacy, whose key can outlast its end. */
+	private volatile long lastToken;
 
 	/** Whether the store has any key of a job, so that others need our list. */
 	private volatile boolean used;
@@ -103,10 +111,12 @@ final class RoleJobs implements KvWatchListener {
 
 	/** Notes a change of the role's candidates. Does not block. */
 	void follow(LeaderRole role) {
-		if (role.candidacy() == null) {
+		KvOwnership candidacy = role.candidacy();
+		if (candidacy == null) {
 			this.runners.values().forEach(JobRunner::cancelWakeUp);
 		}
 		else {
+			this.lastToken = candidacy.token();
 			connect(role);
 		}
 		update();
@@ -158,16 +168,20 @@ final class RoleJobs implements KvWatchListener {
 		folder().register();
 		this.lists.update(candidacy.token(), this::ownJobs);
 		Roster current = folder().readRoster();
-		this.runners.forEach((job, runner) -> {
-			runner.job().remember(current.values().getOrDefault(job, ""));
-			runner.job().notePause(current.paused().contains(job));
-		});
+		learnFrom(current);
 		this.roster = current;
 		Roster.Candidate self = current.candidate(candidacy.token());
 		Map<Integer, Set<String>> differences = (self != null) ? this.lists.differences(self) : Map.of();
 		if (self != null && !differences.isEmpty()) {
 			folder().writeLists(candidacy, self.lease(), differences);
 		}
+	}
+
+	private void learnFrom(Roster current) {
+		this.runners.forEach((job, runner) -> {
+			runner.job().remember(current.values().getOrDefault(job, ""));
+			runner.job().notePause(current.paused().contains(job));
+		});
 	}
 
 	/** A job whose bean is gone stays until its turn has ended. */
@@ -209,16 +223,37 @@ final class RoleJobs implements KvWatchListener {
 			this.used = true;
 			update();
 		}
-		for (KvEvent event : events) {
-			String job = folder().jobOfRecord(event.keyText());
-			JobRunner runner = (job != null) ? this.runners.get(job) : null;
-			if (job == null) {
-				listOrPauseChanged(event);
-			}
-			else if (runner != null) {
-				runner.job().remember(event.isDelete() ? "" : event.entry().text());
-				runner.check();
-			}
+		events.forEach(this::changed);
+	}
+
+	private void changed(KvEvent event) {
+		String key = event.keyText();
+		String value = event.isDelete() ? "" : event.text();
+		String record = folder().jobOfRecord(key);
+		String copy = folder().jobOfCopy(key);
+		String note = folder().jobOfNote(key);
+		if (record != null) {
+			changed(record, (known) -> known.recordChanged(value, event.revision()));
+		}
+		else if (copy != null) {
+			changed(copy, (known) -> {
+				known.otherKeyChanged(event.revision());
+				known.remember(value);
+			});
+		}
+		else if (note != null) {
+			changed(note, (known) -> known.otherKeyChanged(event.revision()));
+		}
+		else {
+			listOrPauseChanged(event);
+		}
+	}
+
+	private void changed(String job, Consumer<Job> change) {
+		JobRunner runner = this.runners.get(job);
+		if (runner != null) {
+			change.accept(runner.job());
+			runner.check();
 		}
 	}
 
@@ -226,6 +261,7 @@ final class RoleJobs implements KvWatchListener {
 		String paused = folder().jobOfPause(event.keyText());
 		JobRunner runner = (paused != null) ? this.runners.get(paused) : null;
 		if (runner != null) {
+			runner.job().otherKeyChanged(event.revision());
 			runner.job().notePause(!event.isDelete());
 		}
 		update();
@@ -237,6 +273,55 @@ final class RoleJobs implements KvWatchListener {
 		if (!this.runners.isEmpty()) {
 			updateLater();
 		}
+	}
+
+	/**
+	 * Passes the due cron turns on to the other candidates, after this instance has left
+	 * the election. Blocks, but only asks the store if a turn seems to be due.
+	 */
+	void handOverDueTurns() {
+		if (this.connection == null || dueTurns().isEmpty()) {
+			return;
+		}
+		try {
+			Roster current = folder().readRoster();
+			learnFrom(current);
+			List<CompletableFuture<?>> writes = new ArrayList<>();
+			dueTurns().forEach((job, turn) -> writes.add(handOver(job, turn, current)));
+			writes.forEach(CompletableFuture::join);
+		}
+		catch (RuntimeException ex) {
+			dueTurns().forEach((job, turn) -> warnOfLostTurn(job, turn, ex));
+		}
+	}
+
+	private Map<String, Instant> dueTurns() {
+		Map<String, Instant> turns = new TreeMap<>();
+		this.runners.forEach((job, runner) -> turns.compute(job, (_, _) -> runner.job().dueCronTurn()));
+		return turns;
+	}
+
+	private CompletableFuture<?> handOver(String job, Instant turn, Roster current) {
+		if (!current.hasOtherCandidate(job, this.lastToken)) {
+			new Omission(Omission.Reason.NO_SUCCESSOR, turn, turn, 0).log(job);
+			// An earlier note of this turn would make the warning wrong.
+			return folder().dropNote(job, turn.toString()).exceptionally((_) -> null);
+		}
+		return folder().writeNote(job, turn).handle((_, failure) -> {
+			if (failure != null) {
+				warnOfLostTurn(job, turn, failure);
+			}
+			else {
+				logger.info("The job " + Text.quote(job) + " has not begun its turn of " + turn
+						+ ", which this instance leaves to another one");
+			}
+			return null;
+		});
+	}
+
+	private static void warnOfLostTurn(String job, Instant turn, Throwable cause) {
+		logger.warn("The job " + Text.quote(job) + " may miss its turn of " + turn
+				+ ", since this instance stops and cannot tell the others that the turn is due: " + cause);
 	}
 
 	void close() {

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param revision the revision
  * @param candidates the candidates
  * @param paused the names of the paused jobs
- * @param values the records and requests, by the name of the job
+ * @param values the records by the name of the job, or a request if it has replaced a
+ * record that has no copy
  */
 record Roster(long revision, List<Candidate> candidates, Set<String> paused, Map<String, String> values) {
 
@@ -38,6 +39,11 @@ record Roster(long revision, List<Candidate> candidates, Set<String> paused, Map
 			.filter((each) -> each.place(job) != NO_PLACE)
 			.min(Comparator.comparingLong((each) -> each.place(job)))
 			.orElse(null);
+	}
+
+	/** Whether a job has a candidate other than the one with the given token. */
+	boolean hasOtherCandidate(String job, long token) {
+		return this.candidates.stream().anyMatch((each) -> each.token() != token && each.place(job) != NO_PLACE);
 	}
 
 	List<Candidate> withoutList() {

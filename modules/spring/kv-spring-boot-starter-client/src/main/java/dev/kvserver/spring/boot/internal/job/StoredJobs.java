@@ -84,12 +84,28 @@ public final class StoredJobs implements KvJobs, DisposableBean {
 
 	private KvJob describe(Role role, String name) {
 		Candidate runner = role.scheduled().contains(name) ? role.roster().runner(name) : null;
-		JobRecord stored = JobRecord.parse(role.roster().values().getOrDefault(name, ""));
-		// While a request takes the place of the record, only the instances know it.
-		JobRecord record = Objects.requireNonNullElseGet(stored, () -> this.registry.record(role.name(), name));
+		JobRecord record = record(role, name);
 		return new ListedJob(role.name(), name, role.roster().paused().contains(name),
 				(runner != null) ? runner.identity() : null, JobRecord.orNull(record.turn()), record.outcome(),
 				JobRecord.orNull(record.lastSuccess()));
+	}
+
+	/** Until a replaced record has a copy, only the instances with the job know it. */
+	private JobRecord record(Role role, String name) {
+		JobRecord stored = JobRecord.parse(role.roster().values().getOrDefault(name, ""));
+		return Objects.requireNonNullElseGet(stored, () -> this.registry.record(role.name(), name));
+	}
+
+	/** Reads the records of the jobs that {@link #list()} returns. Does not block. */
+	public CompletableFuture<List<JobReport>> reports() {
+		return startDetached(() -> this.roles.get()
+			.stream()
+			.map(this::read)
+			.flatMap((role) -> role.names()
+				.stream()
+				.map((name) -> JobReport.of(role.name(), name, role.roster().paused().contains(name),
+						record(role, name))))
+			.toList());
 	}
 
 	@Override
@@ -132,8 +148,9 @@ public final class StoredJobs implements KvJobs, DisposableBean {
 			if (left <= 0) {
 				throw new IllegalStateException("""
 						The job %s cannot be paused, since the candidate %s has not listed its jobs, and would ignore \
-						the pause. Try again when no instance runs release 0.3.0""".formatted(Text.quote(job),
-						Text.quote(roster.withoutList().getFirst().identity())));
+						the pause. Let it read and write the keys below %s, or try again when it has left the \
+						election""".formatted(Text.quote(job), Text.quote(roster.withoutList().getFirst().identity()),
+						Text.quote(role.folder().path())));
 			}
 			CompletableFuture<Boolean> changed = new CompletableFuture<>();
 			try (KvWatch _ = role.folder().watchAfter(roster, (_) -> changed.complete(true))) {
@@ -170,8 +187,9 @@ public final class StoredJobs implements KvJobs, DisposableBean {
 	private IllegalArgumentException unknown(String job, Set<String> scheduled) {
 		return new IllegalArgumentException("""
 				No running instance has scheduled the job %s. The roles %s have the jobs %s. A job needs \
-				@EnableScheduling, and a schedule that is not turned off""".formatted(Text.quote(job),
-				this.roles.get().stream().map(Text::quote).toList(), scheduled.stream().map(Text::quote).toList()));
+				@EnableScheduling, and a schedule that is not turned off. In a test without scheduling, call the \
+				job's method instead""".formatted(Text.quote(job), this.roles.get().stream().map(Text::quote).toList(),
+				scheduled.stream().map(Text::quote).toList()));
 	}
 
 	/** Adds the jobs of this instance, whose list may not be written yet. */
@@ -183,15 +201,19 @@ public final class StoredJobs implements KvJobs, DisposableBean {
 		return new Role(role, folder, roster, scheduled);
 	}
 
+	private <T> T detached(Supplier<T> operation) {
+		return Futures.await(startDetached(operation));
+	}
+
 	/**
 	 * Leaves the caller's thread, since a test's thread can have a namespace of its own,
 	 * which the jobs do not see. The beans are looked up before, since the caller may be
 	 * creating one.
 	 */
-	private <T> T detached(Supplier<T> operation) {
+	private <T> CompletableFuture<T> startDetached(Supplier<T> operation) {
 		var _ = this.client.get();
 		var _ = this.leadership.get();
-		return Futures.await(CompletableFuture.supplyAsync(operation, Thread::startVirtualThread));
+		return CompletableFuture.supplyAsync(operation, Thread::startVirtualThread);
 	}
 
 	@Override

@@ -32,6 +32,10 @@ final class TurnLock {
 		return due && this.unrecorded == 0;
 	}
 
+	synchronized void cancelReservation() {
+		this.reserved = false;
+	}
+
 	/** Begins the turn for which {@link #reserve} has returned {@code true}. */
 	synchronized void enterRecorded() {
 		this.reserved = false;

@@ -25,7 +25,6 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.BridgeMethodResolver;
-import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ConcurrentReferenceHashMap;
 
@@ -104,7 +103,7 @@ public abstract class MethodAdvisingPostProcessor extends AbstractBeanFactoryAwa
 				throw new IllegalArgumentException("Spring calls it without the proxy when it initializes or destroys "
 						+ "the bean. Let another bean call it, or make it an @EventListener");
 			}
-			refuseSelfCall(method, type);
+			refuseSelfCall(method, type, beanName);
 		});
 		return bean;
 	}
@@ -115,7 +114,7 @@ public abstract class MethodAdvisingPostProcessor extends AbstractBeanFactoryAwa
 			// The products of factory beans only arrive here.
 			Class<?> type = ClassUtils.getUserClass(AopUtils.getTargetClass(bean));
 			requireOverridable(method, type);
-			refuseSelfCall(method, type);
+			refuseSelfCall(method, type, beanName);
 			check(bean, method);
 			prepare(method, beanName);
 		});
@@ -156,7 +155,7 @@ public abstract class MethodAdvisingPostProcessor extends AbstractBeanFactoryAwa
 				|| (name.equals("destroy") && DisposableBean.class.isAssignableFrom(type));
 	}
 
-	private void refuseSelfCall(Method method, Class<?> type) {
+	private void refuseSelfCall(Method method, Class<?> type, String beanName) {
 		Set<Method> annotated = methodsOf(type).stream()
 			.map(BridgeMethodResolver::findBridgedMethod)
 			.collect(Collectors.toSet());
@@ -164,10 +163,14 @@ public abstract class MethodAdvisingPostProcessor extends AbstractBeanFactoryAwa
 		for (Executable caller : calls.callers(BridgeMethodResolver.findBridgedMethod(method), annotated)) {
 			if (!(caller instanceof Method outer && annotated.contains(outer) && mayProtect(outer, method))) {
 				throw new IllegalArgumentException("'" + caller.toGenericString() + "' calls it on the same object, "
-						+ "which bypasses the proxy. Move one of them to another bean, or inject the bean into itself "
-						+ "with @Lazy and call that reference");
+						+ "which bypasses the proxy. " + remedyForSelfCall(method, beanName));
 			}
 		}
+	}
+
+	/** Says how to call an annotated method that its own object calls. */
+	protected String remedyForSelfCall(Method called, String beanName) {
+		return "Move one of them to another bean, or inject the bean into itself with @Lazy and call that reference";
 	}
 
 	@Override

@@ -29,10 +29,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.scheduling.annotation.SchedulingConfigurer;
+import org.springframework.scheduling.config.CronTask;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /** Instances that do not all have the same jobs. */
 class DifferentJobsTests extends JobInstances {
@@ -61,6 +64,37 @@ class DifferentJobsTests extends JobInstances {
 			worker.scheduler.runDue();
 			return this.work.runs.contains("worker");
 		});
+	}
+
+	@Test
+	void jobThatAConfigurerRemovesRunsInAnotherInstance(CapturedOutput output) {
+		Instance web = startConfigured((registrar) -> registrar.setCronTasksList(List.of()));
+		assertThat(output).contains("removed or replaced a task of the job 'jobs.run'");
+		Instance worker = start("worker", Hourly.class).awaitLead();
+		advance("1h", web, worker);
+		worker.awaitRuns("worker");
+	}
+
+	@Test
+	void jobThatAConfigurerWrapsCannotBePaused(CapturedOutput output) {
+		Instance web = startConfigured((registrar) -> registrar.setCronTasksList(registrar.getCronTaskList()
+			.stream()
+			.map((task) -> new CronTask(() -> task.getRunnable().run(), task.getExpression()))
+			.toList()));
+		assertThat(output).contains("removed or replaced a task of the job 'jobs.run'");
+		await().until(() -> web.jobs().list().isEmpty());
+		assertThatIllegalArgumentException().isThrownBy(() -> web.jobs().pause("jobs.run"));
+		advance("1h", web);
+		assertThat(this.work.runs).containsExactly("web");
+	}
+
+	private Instance startConfigured(SchedulingConfigurer configurer) {
+		Instance web = new Instance("web");
+		web.context.registerBean("configurer", SchedulingConfigurer.class, () -> configurer);
+		web.context.registerBean("jobs", Hourly.class, step("web"));
+		web.context.refresh();
+		await().until(() -> web.leadership().leadership("shop") != null);
+		return web;
 	}
 
 	@Test

@@ -190,7 +190,11 @@ abstract class JobInstances {
 		}
 
 		JobReport report() {
-			return requireNonNull(new KvClientEndpoint(this.context).kv().coordination()).jobs().getFirst();
+			return runner().report();
+		}
+
+		List<JobReport> actuatorJobs() {
+			return requireNonNull(new KvClientEndpoint(this.context).kv().coordination()).jobs();
 		}
 
 		double gauge(String name) {

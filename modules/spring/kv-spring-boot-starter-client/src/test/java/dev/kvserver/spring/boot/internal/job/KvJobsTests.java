@@ -12,6 +12,7 @@ import dev.kvserver.spring.boot.internal.job.SampleJobs.Daily;
 import dev.kvserver.spring.boot.internal.job.SampleJobs.Frequent;
 import dev.kvserver.spring.boot.internal.job.SampleJobs.Hourly;
 import dev.kvserver.spring.boot.internal.job.SampleJobs.Reactive;
+import dev.kvserver.spring.boot.internal.job.SampleJobs.Repeatable;
 import dev.kvserver.spring.boot.internal.job.SampleJobs.Unscheduled;
 import dev.kvserver.spring.boot.job.KvJobOutcome;
 import dev.kvserver.spring.boot.job.KvJobs;
@@ -73,6 +74,72 @@ class KvJobsTests extends JobInstances {
 		assertThat(third.join()).isEqualTo(KvJobOutcome.FAILED);
 		assertThat(first.join()).isEqualTo(KvJobOutcome.SUCCEEDED);
 		assertThat(this.work.runs).hasSize(2);
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void requestDuringATurnHidesNoOutcome(boolean withEtcdctl, CapturedOutput output) {
+		Instance worker = start("worker", Repeatable.class);
+		this.work.mayEnd = new CountDownLatch(1);
+		CompletableFuture<Void> running = worker.beginTurn();
+		KvJobs jobs = web();
+		if (withEtcdctl) {
+			this.client.put(KEY, "run");
+		}
+		else {
+			jobs.run(JOB).cancel(false);
+		}
+		await().until(() -> jobs.list().getFirst().outcome() == KvJobOutcome.RUNNING);
+		stopDuringTheTurn(worker, running);
+		Instance next = start("next", Repeatable.class);
+		await().until(() -> next.runner().job().isWaiting());
+		assertThat(jobs.list().getFirst().outcome()).isEqualTo(KvJobOutcome.SUCCEEDED);
+		next.awaitRuns("worker", "next");
+		assertThat(next.report().lastUnfinished()).isNull();
+		assertThat(output).doesNotContain("did not finish");
+		assertThat(this.client.getAll("leaders/%jobs/shop/%replaced/")).isEmpty();
+	}
+
+	@Test
+	void requestedTurnHasItsOutcomeAlthoughAnotherRequestIsLeftBehind() {
+		Instance worker = start("worker", Hourly.class).awaitLead().awaitList();
+		this.work.mayEnd = new CountDownLatch(1);
+		CompletableFuture<KvJobOutcome> first = web().run(JOB);
+		CompletableFuture<Void> running = worker.beginTurn();
+		this.client.put(KEY, "run");
+		stopDuringTheTurn(worker, running);
+		assertThat(first.join()).isEqualTo(KvJobOutcome.SUCCEEDED);
+	}
+
+	private void stopDuringTheTurn(Instance worker, CompletableFuture<Void> running) {
+		JobRunner runner = worker.runner();
+		CompletableFuture<Void> closing = CompletableFuture.runAsync(worker.context::close, Thread::startVirtualThread);
+		await().until(() -> runner.claim() == null);
+		this.work.mayEnd.countDown();
+		CompletableFuture.allOf(running, closing).join();
+	}
+
+	@Test
+	void keysAreDescribedInTheManual() throws IOException {
+		Instance worker = start("worker", Hourly.class).awaitLead().awaitList();
+		worker.jobs().pause(JOB);
+		worker.jobs().run(JOB).cancel(false);
+		await().until(() -> !this.client.getAll("leaders/%jobs/shop/%replaced/").isEmpty());
+		new JobFolder(this.client, "leaders/", "shop").writeNote("other.run", this.now).join();
+		KeyLayoutPage.assertDescribes("Jobs",
+				this.client.getAll("leaders/%jobs/").stream().map(KvEntry::keyText).toList());
+	}
+
+	@Test
+	void eachInstanceListsTheJobsOfAll() {
+		Instance worker = start("worker", Daily.class);
+		worker.awaitRuns("worker");
+		Instance web = new Instance("web");
+		web.context.refresh();
+		await().untilAsserted(() -> assertThat(web.actuatorJobs()).containsExactly(worker.report()));
+		assertThat(new KvJobsEndpoint(web.jobs()).jobs(null).jobs()).containsExactly(
+				new KvJobsEndpoint.JobDescriptor("shop", JOB, false, "worker", this.now, "succeeded", this.now));
+		assertThat(worker.actuatorJobs()).containsExactly(worker.report());
 	}
 
 	@Test
@@ -152,10 +219,9 @@ class KvJobsTests extends JobInstances {
 
 	@ParameterizedTest
 	@ValueSource(classes = { Hourly.class, Daily.class, Reactive.class })
-	void pauseSurvivesRestartsAndIsNotCaughtUp(Class<?> jobs, CapturedOutput output) throws IOException {
+	void pauseSurvivesRestartsAndIsNotCaughtUp(Class<?> jobs, CapturedOutput output) {
 		Instance blue = start("blue", jobs).awaitLead().awaitList();
 		blue.jobs().pause(JOB);
-		KeyLayoutPage.assertDescribes("Jobs", this.client.getAll("leaders/%").stream().map(KvEntry::keyText).toList());
 		await().until(() -> !stored().startsWith("outcome=running"));
 		this.work.runs.clear();
 		blue.context.close();

@@ -276,10 +276,10 @@ class ScheduledJobsTests extends JobInstances {
 		});
 		await().until(() -> election.leadership() != null);
 		KvOwnership leadership = requireNonNull(election.leadership());
-		Job.Stored empty = folder.read("jobs.run", false);
+		JobKeys empty = folder.read("jobs.run", false);
 		JobRecord first = JobRecord.NONE.keptBy(1, this.now);
 		JobRecord begun = first.begin(this.now, "blue");
-		Job.Stored written = folder.write("jobs.run", leadership, empty, first, day).join();
+		JobKeys written = folder.write("jobs.run", leadership, empty, first, day).join();
 		assertThat(folder.write("jobs.run", leadership, empty, begun, day)).failsWithin(Duration.ofSeconds(30));
 		folder.setPaused("jobs.run", true);
 		assertThat(folder.write("jobs.run", leadership, written, begun, day)).failsWithin(Duration.ofSeconds(30));
