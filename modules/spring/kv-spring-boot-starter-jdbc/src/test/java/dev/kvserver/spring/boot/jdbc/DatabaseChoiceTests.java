@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
@@ -143,6 +144,25 @@ class DatabaseChoiceTests {
 			assertRefused(runner.withPropertyValues("KUBERNETES_SERVICE_HOST=cluster"), "Set 'spring.datasource.url'");
 		}
 		assertThat(output).contains("The KV store is in memory, like the application's database");
+	}
+
+	@Test
+	void storeIsOnlyInMemoryIfEachDataSourceIs() {
+		ApplicationContextRunner batch = this.withSql.withPropertyValues("spring.datasource.url=jdbc:h2:mem:batch");
+		IsolationLevelDataSourceRouter router = new IsolationLevelDataSourceRouter();
+		router.setDefaultTargetDataSource(pool("jdbc:h2:mem:default"));
+		router.setTargetDataSources(Map.of("ISOLATION_SERIALIZABLE", pool(SHOP)));
+		for (DataSource rows : List.of(pool(SHOP), new LazyConnectionDataSourceProxy(pool(SHOP)), router)) {
+			assertRefused(withSecond(batch, rows), "the DataSource 'rows'");
+			assertAddress(withSecond(batch, rows).withPropertyValues(OWN_URL), OWN);
+		}
+		withSecond(batch, pool("jdbc:h2:mem:rows"))
+			.run((context) -> assertThat(options(context).store().isDurable()).isFalse());
+	}
+
+	private static ApplicationContextRunner withSecond(ApplicationContextRunner runner, DataSource rows) {
+		return runner.withBean("rows", DataSource.class, () -> rows,
+				(bean) -> ((AbstractBeanDefinition) bean).setDefaultCandidate(false));
 	}
 
 	@Test

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -138,6 +139,14 @@ public final class DataSourceBeans {
 
 	/** Whether the database is known to be in this JVM, and to have no files. */
 	static boolean isInMemory(DataSource source) {
+		AbstractRoutingDataSource router = unwrap(source, AbstractRoutingDataSource.class);
+		if (router != null) {
+			List<DataSource> targets = Stream
+				.concat(router.getResolvedDataSources().values().stream(),
+						Stream.ofNullable(router.getResolvedDefaultDataSource()))
+				.toList();
+			return !targets.isEmpty() && targets.stream().allMatch(DataSourceBeans::isInMemory);
+		}
 		String url = url(source);
 		return (url != null) ? IN_MEMORY.matcher(url).matches() : isEmbeddedDatabase(source);
 	}

@@ -12,6 +12,7 @@ import dev.kvserver.spring.boot.server.internal.testing.IsolationDefaults;
 import dev.kvserver.spring.boot.server.properties.JdbcStoreProperties;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -23,7 +24,7 @@ import org.springframework.util.StringUtils;
 
 /**
  * Chooses the data source of the store. The store cannot use an embedded database. If the
- * application keeps its own rows in memory, the store is in memory, too. That takes no
+ * application keeps all of its rows in memory, the store is in memory, too. That takes no
  * setting, since a setting would also apply in production. Any other embedded database
  * fails the start, except in a test.
  */
@@ -90,11 +91,24 @@ public final class DataSourceChoice {
 							+ "'dev.kvserver:kv-spring-boot-starter-rocksdb', and set "
 							+ "'kv.server.store.type=rocksdb' and 'kv.server.store.data-dir'.");
 		}
+		BeanFactoryUtils.beansOfTypeIncludingAncestors(this.context, DataSource.class, false, true)
+			.forEach(DataSourceChoice::requireInMemory);
 		logger.warn("The KV store is in memory, like the application's database. Other instances do not share it, "
 				+ "and it loses its data at each restart. It moves to the database as soon as "
 				+ "'spring.datasource.url' names a PostgreSQL, MySQL or MariaDB");
 		this.context.getBeanProvider(SharedStoreCheck.class).ifAvailable(SharedStoreCheck::allowPrivateStore);
 		return StoreConnections.NONE;
+	}
+
+	/** Instances that share rows in another database must also share their locks. */
+	private static void requireInMemory(String name, DataSource bean) {
+		if (!DataSourceBeans.isInMemory(bean)) {
+			throw MemoryFallback.refusal(
+					"the default data source is in memory, while the DataSource '" + name
+							+ "' may have rows that other instances share",
+					"Set 'url', 'username' and 'password' in 'kv.server.store.jdbc' to a PostgreSQL, MySQL or "
+							+ "MariaDB database that all instances use.");
+		}
 	}
 
 	/**
