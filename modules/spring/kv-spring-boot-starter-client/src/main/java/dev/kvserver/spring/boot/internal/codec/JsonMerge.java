@@ -69,10 +69,11 @@ final class JsonMerge {
 	/**
 	 * Returns the JSON to store. Both versions come from {@link JsonTree#of}.
 	 * @param rewrite reads JSON with the class, and writes it again
-	 * @throws IllegalArgumentException if unknown properties cannot be placed
+	 * @throws IllegalArgumentException if unknown properties cannot be placed, or if the
+	 * value would lose them with its id
 	 */
 	ByteString apply(ByteString stored, Object before, Object after, UnaryOperator<ByteString> rewrite) {
-		return JsonTree.write(merge(JsonTree.parse(stored), before, after, (json) -> {
+		Place root = (json) -> {
 			try {
 				return JsonTree.parse(rewrite.apply(JsonTree.write(json)));
 			}
@@ -80,7 +81,22 @@ final class JsonMerge {
 				// A constructor can reject a part of a value.
 				return null;
 			}
-		}));
+		};
+		Object old = JsonTree.parse(stored);
+		if (before instanceof Map<?, ?> known && getsAnotherId(old, known, after)) {
+			// This can be a draft that gets its id, or another object under the same key.
+			unknown(old, known, root).findFirst().ifPresent((property) -> {
+				throw new IllegalArgumentException("The update changes the 'id' of a value with the stored property "
+						+ Text.quote(property.name()) + ", which " + property.owner().getName() + " does not know, "
+						+ "so that property would be lost. Add it to the class, or name it in @JsonIgnoreProperties if "
+						+ "it is obsolete. To replace the whole value, use put");
+			});
+		}
+		return JsonTree.write(merge(old, before, after, root));
+	}
+
+	private static boolean getsAnotherId(Object stored, Map<?, ?> before, Object after) {
+		return !isMap(before) && id(stored) != null && !Objects.equals(id(before), id(after));
 	}
 
 	private Object merge(@Nullable Object stored, @Nullable Object before, Object after, Place place) {
@@ -93,7 +109,7 @@ final class JsonMerge {
 		}
 		if (stored instanceof Map<?, ?> old && before instanceof Map<?, ?> known && after instanceof Map<?, ?> next) {
 			boolean replaced = !JsonTree.classOf(known).equals(JsonTree.classOf(next))
-					|| (!isMap(known) && id(old) != null && !Objects.equals(id(known), id(next)));
+					|| getsAnotherId(old, known, next);
 			return replaced ? after : mergeObjects(old, known, next, place);
 		}
 		if (stored instanceof List<?> old && before instanceof List<?> known && after instanceof List<?> next) {

@@ -118,9 +118,21 @@ class RollingUpdateTests {
 	}
 
 	@Test
-	void valueWithAnotherIdLosesItsUnknownProperties() {
-		assertThat(update("{'id':1,'name':'a','x':1}", Person.class, (_) -> new Person(2, "a")))
+	void valueOnlyGetsAnotherIdIfItLosesNothing() {
+		String draft = "{'id':0,'name':'a','x':1}";
+		assertThatIllegalArgumentException().isThrownBy(() -> update(draft, Person.class, (_) -> new Person(2, "a")))
+			.withMessageContainingAll("'x'", Person.class.getName(), "use put");
+		assertThat(this.texts.get("a")).isEqualTo(quoted(draft));
+		assertThat(update("{'id':0,'name':'a','x':null}", Person.class, (_) -> new Person(2, "a")))
 			.isEqualTo("{'id':2,'name':'a'}");
+		assertThat(update("{'name':'a','x':1}", Person.class, (_) -> new Person(2, "a")))
+			.isEqualTo("{'id':2,'name':'a','x':1}");
+	}
+
+	@Test
+	void fieldWithAnotherIdIsReplacedAsAWhole() {
+		assertThat(update("{'owner':{'id':1,'name':'a','x':1},'y':1}", Car.class, (_) -> new Car(new Person(2, "b"))))
+			.isEqualTo("{'owner':{'id':2,'name':'b'},'y':1}");
 	}
 
 	@Test
@@ -338,6 +350,9 @@ class RollingUpdateTests {
 	}
 
 	record Team(Person lead) {
+	}
+
+	record Car(Person owner) {
 	}
 
 	record Person(long id, String name) {
