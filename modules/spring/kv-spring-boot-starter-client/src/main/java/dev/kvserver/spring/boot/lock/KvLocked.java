@@ -38,13 +38,15 @@ import org.springframework.aot.hint.annotation.Reflective;
  * {@code TransactionTemplate} that joins it. No lock can see values that the caller has
  * copied out of the database earlier.
  * <p>
- * <b>After a commit or a rollback</b>, a {@code @TransactionalEventListener} gets a new
- * lock for a method with {@code REQUIRES_NEW} that has no entity as an argument. The call
- * keeps the connection of the ended transaction while it waits, unless that is a
- * Hibernate transaction that is not read-only and has no isolation level. Otherwise,
- * prefer an {@code @Async} listener. Spring only logs a listener's failure, so the
- * application does not start if the annotations of a locked listener show that it would
- * be refused.
+ * <b>After a commit or a rollback</b>, make a locked {@code @TransactionalEventListener}
+ * {@code @Async}. A thread's tenant is not passed on to the listener's thread, so put it
+ * into the event. On the transaction's own thread, a listener only gets a new lock for a
+ * method with {@code REQUIRES_NEW} that has no entity as an argument. Such a call keeps
+ * the connection of the ended transaction while it waits, and can thus fill the pool,
+ * unless that is a Hibernate transaction that is not read-only and has no isolation
+ * level. Spring only logs a listener's failure, so the application does not start if the
+ * annotations of a locked listener show that it would be refused. Without JPA on the
+ * class path, it also does not start unless the listener's {@code @Async} takes effect.
  * <p>
  * A lock never opens a connection, sends SQL or changes an entity. While the call waits,
  * Hibernate's idle connection returns to the pool. The transactions within the lock, and
@@ -75,8 +77,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * lock</b>, and fails the start. The check cannot see a call from a nested class, a
  * static method or a Kotlin lambda, with Kotlin's default arguments, by reflection, or
  * from a method that also uses another object of the bean's type, and needs the class
- * file. It accepts a call from another locked method, unless the constant beginnings of
- * their names differ.
+ * file. It accepts a call from another locked method if both expressions have the same
+ * text, or if the caller's list or projection has a name that begins like the other one.
  */
 @Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)

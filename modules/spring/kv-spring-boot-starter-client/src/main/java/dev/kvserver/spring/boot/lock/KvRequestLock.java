@@ -82,12 +82,17 @@ public final class KvRequestLock implements AsyncHandlerInterceptor {
 	 * Creates an interceptor whose requests wait for at most 30 seconds.
 	 * <p>
 	 * Each variable is converted to its type and back to text, so {@code /owners/07} and
-	 * {@code /owners/7} take the same lock, whatever the handler calls its variable. A
-	 * value that is not of that type is used as it is if the handler has it as a
-	 * variable. Otherwise, the request takes no lock. That suits {@code /owners/new}, but
-	 * a path such as {@code /owners/7:archive} needs a second interceptor, with the
-	 * pattern {@code /owners/{ownerId}:archive}. Texts that differ in case take different
-	 * locks, even if the database finds the same row for them.
+	 * {@code /owners/7} take the same lock, whatever the handler calls its variable. For
+	 * a segment that is not of that type, the handler's own mapping decides:
+	 * <ul>
+	 * <li>If the handler has the segment as a variable, such as {@code 7,8}, the request
+	 * fails with a {@code TypeMismatchException}, which gives it the status 400.</li>
+	 * <li>If the segment begins with a variable of that type and a separator, as in
+	 * {@code /owners/{id}:archive} or {@code /owners/{id}.json}, that id is locked.</li>
+	 * <li>Otherwise, the request takes no lock, which suits {@code /owners/new}.</li>
+	 * </ul>
+	 * A path such as {@code /owners/{idOrSlug}} needs the type {@code String}. Each text
+	 * then has its own lock, even if the database finds the same row for two of them.
 	 * @param locks the {@code KvLocks} bean
 	 * @param pattern a {@code PathPattern} for the path within the application, such as
 	 * {@code /owners/{ownerId}/**}; its case is ignored

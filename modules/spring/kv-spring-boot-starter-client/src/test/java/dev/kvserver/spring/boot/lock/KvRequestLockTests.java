@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.http.ResponseEntity;
+import org.springframework.mock.web.MockHttpServletResponse;
 import org.springframework.stereotype.Controller;
 import org.springframework.test.web.servlet.MockMvc;
 import org.springframework.test.web.servlet.setup.MockMvcBuilders;
@@ -31,6 +32,9 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.ResponseBody;
 import org.springframework.web.context.request.async.DeferredResult;
 import org.springframework.web.servlet.View;
+import org.springframework.web.servlet.function.HandlerFunction;
+import org.springframework.web.servlet.function.RouterFunctions;
+import org.springframework.web.servlet.function.ServerResponse;
 import org.springframework.web.servlet.handler.MappedInterceptor;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 import org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody;
@@ -58,7 +62,6 @@ class KvRequestLockTests {
 		.addInterceptors(
 				new KvRequestLock(locks, "/owners/{ownerId}/**", "owners/{ownerId}", Long.class)
 					.withMaxWait(Duration.ZERO),
-				new KvRequestLock(locks, "/owners/{ownerId}:archive", "owners/{ownerId}", Long.class),
 				new KvRequestLock(locks, "/{tenant}/pets/{pet:.+}", "pets/{pet}/{tenant}", UUID.class, String.class))
 		.build();
 
@@ -84,10 +87,40 @@ class KvRequestLockTests {
 	@ParameterizedTest
 	@CsvSource({ "/owners/7, [owners/7]", "/owners/07, [owners/7]", "/owners/+7, [owners/7]", "/owners/0x7, [owners/7]",
 			"/owners/%37, [owners/7]", "/owners/7;a=b, [owners/7]", "/owners/07/visits, [owners/7]", "/owners/new, []",
-			"/owners/$1/alias, [owners/$1]", "/vets, []", "/owners/07:archive, [owners/7]",
+			"/owners/07.json, [owners/7]", "/owners/7th, []", "/owners/new/pets/7, []", "/vets, []",
+			"/owners/07:archive, [owners/7]",
 			"/north/pets/A-B-C-D-E, [pets/0000000a-000b-000c-000d-00000000000e/north]" })
 	void allSpellingsOfAnIdTakeOneLock(String path, String held) throws Exception {
 		assertThat(send(path)).isEqualTo(held);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "7,8", "$1", "ada" })
+	void variableOfTheHandlerThatIsNoIdNeedsTheTypeString(String segment) throws Exception {
+		String path = "/owners/" + segment + "/alias";
+		assertThat(mvc.perform(post(path)).andReturn().getResponse().getStatus()).isEqualTo(400);
+		MockMvc byText = MockMvcBuilders.standaloneSetup(new Owners())
+			.addInterceptors(new KvRequestLock(locks, "/owners/{idOrSlug}/**", "owners/{idOrSlug}", String.class))
+			.build();
+		assertThat(byText.perform(post(path)).andReturn().getResponse().getContentAsString())
+			.isEqualTo("[owners/" + segment + "]");
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "/owners/07, 200 [owners/7]", "/owners/7:archive, 200 [owners/7]", "/owners/new, 200 []",
+			"'/owners/7,8', 400" })
+	void functionalEndpointsFollowTheSameRules(String path, String expected) throws Exception {
+		HandlerFunction<ServerResponse> handler = (request) -> ServerResponse.ok().body(held());
+		MockMvc functional = MockMvcBuilders
+			.routerFunctions(RouterFunctions.route()
+				.POST("/owners/new", handler)
+				.POST("/owners/{id}:archive", handler)
+				.POST("/owners/{id}", handler)
+				.build())
+			.addInterceptors(new KvRequestLock(locks, "/owners/{ownerId}/**", "owners/{ownerId}", Long.class))
+			.build();
+		MockHttpServletResponse response = functional.perform(post(path)).andReturn().getResponse();
+		assertThat((response.getStatus() + " " + response.getContentAsString()).strip()).isEqualTo(expected);
 	}
 
 	@Test
@@ -171,8 +204,8 @@ class KvRequestLockTests {
 		}
 
 		@ResponseBody
-		@PostMapping({ "/owners/{id}", "/owners/new", "/owners/{name}/alias", "/owners/{id}:archive", "/vets",
-				"/{tenant}/pets/{id}" })
+		@PostMapping({ "/owners/{id}", "/owners/new", "/owners/{name}/alias", "/owners/{id}:archive",
+				"/owners/{id}.json", "/owners/{id}th", "/owners/new/pets/{id}", "/vets", "/{tenant}/pets/{id}" })
 		String locks() {
 			return held();
 		}

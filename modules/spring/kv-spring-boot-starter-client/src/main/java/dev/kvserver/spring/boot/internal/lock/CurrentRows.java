@@ -25,7 +25,14 @@ final class CurrentRows {
 	private static final String LOCK_FIRST = "put @KvLocked on the method that begins the work, "
 			+ "with a collection of names if it needs several locks";
 
-	private static final String ASYNC = "Make the listener @Async";
+	static final String PASS_TENANT = "A thread's tenant is not passed on to the listener's thread, "
+			+ "so put it into the event";
+
+	static final String ASYNC = "Make the listener @Async, which needs @EnableAsync. " + PASS_TENANT;
+
+	static final String OR_OWN_TRANSACTION = "After a JPA transaction that is not read-only and sets no isolation "
+			+ "level, you can instead put @KvLocked on a method with @Transactional(propagation = REQUIRES_NEW), "
+			+ "and pass ids to it";
 
 	private final LockContext context;
 
@@ -73,8 +80,7 @@ final class CurrentRows {
 	private RuntimeException refusalWithin(String transaction) {
 		if (Transactions.haveAllEnded()) {
 			return refusal("the thread runs a listener of " + transaction + ", which has ended",
-					"Put @KvLocked on a method with @Transactional(propagation = REQUIRES_NEW), and pass ids to it. "
-							+ "Or make the listener @Async");
+					ASYNC + (Entities.JPA ? ". " + OR_OWN_TRANSACTION : ""));
 		}
 		String remedy = "Take the lock before the transaction begins: " + LOCK_FIRST;
 		return refusal("the thread is in " + transaction, Transactions.isAfterCompletion() ? ASYNC : remedy

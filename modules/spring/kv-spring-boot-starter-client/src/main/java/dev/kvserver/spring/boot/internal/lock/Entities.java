@@ -31,8 +31,7 @@ import org.springframework.util.function.SingletonSupplier;
  */
 final class Entities {
 
-	static final boolean JPA = isPresent("org.springframework.orm.jpa.EntityManagerHolder")
-			&& isPresent("jakarta.persistence.EntityManager");
+	static final boolean JPA = hasJpa(Entities.class.getClassLoader());
 
 	/** Other iterables are left alone, since iterating may consume or load them. */
 	private static final List<Class<?>> PAGES = Stream
@@ -42,6 +41,11 @@ final class Entities {
 		.toList();
 
 	private final List<Unit> units = new CopyOnWriteArrayList<>();
+
+	static boolean hasJpa(@Nullable ClassLoader classes) {
+		return ClassUtils.isPresent("org.springframework.orm.jpa.EntityManagerHolder", classes)
+				&& ClassUtils.isPresent("jakarta.persistence.EntityManager", classes);
+	}
 
 	static boolean isPresent(String type) {
 		return ClassUtils.isPresent(type, Entities.class.getClassLoader());

@@ -92,13 +92,13 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 
 	@Override
 	protected boolean mayProtect(Method caller, Method called) {
-		return settings(caller).name().mayEqual(settings(called).name());
+		return settings(caller).name().mayInclude(settings(called).name());
 	}
 
 	@Override
 	protected void check(Object bean, Method method) {
 		if (!settings(method).allowEarlierReads() && LockedCall.TRANSACTIONS) {
-			LockedListeners.check(bean, method);
+			LockedListeners.check(bean, method, this.beans);
 		}
 	}
 

@@ -75,6 +75,9 @@ public final class LockName {
 
 	private final List<Beginning> beginnings;
 
+	/** Whether the expression is a list or a projection. */
+	private final boolean listsNames;
+
 	/** Throws an {@link IllegalArgumentException} if the expression is invalid. */
 	LockName(String text, Method method, Entities entities) {
 		this.method = method;
@@ -92,6 +95,8 @@ public final class LockName {
 		check(tree, variables, true);
 		this.expression = parse(withChecks(text, tree));
 		this.beginnings = beginnings(tree).toList();
+		this.listsNames = tree instanceof InlineList || (tree instanceof CompoundExpression
+				&& tree.getChild(tree.getChildCount() - 1) instanceof Projection);
 	}
 
 	private static Stream<Beginning> beginnings(SpelNode node) {
@@ -107,10 +112,14 @@ public final class LockName {
 		};
 	}
 
-	/** Returns {@code false} if the constant parts show that no name is the same. */
-	boolean mayEqual(LockName other) {
-		return this.beginnings.stream()
-			.anyMatch((own) -> other.beginnings.stream().anyMatch((its) -> own.admits(its) || its.admits(own)));
+	/**
+	 * Whether a method with this name is meant to hold the other lock, too. That is so if
+	 * the expressions are the same, or if this one lists a name that begins like the
+	 * other. Two single names that begin alike usually differ, as those of two accounts.
+	 */
+	boolean mayInclude(LockName other) {
+		return this.source.equals(other.source) || (this.listsNames && this.beginnings.stream()
+			.anyMatch((own) -> other.beginnings.stream().anyMatch((its) -> own.admits(its) || its.admits(own))));
 	}
 
 	/**

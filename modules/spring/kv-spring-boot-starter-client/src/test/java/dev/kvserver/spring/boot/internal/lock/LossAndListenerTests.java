@@ -23,11 +23,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration;
+import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
@@ -161,6 +164,35 @@ class LossAndListenerTests {
 		assertThatNoException().isThrownBy(() -> context.getBeanFactory().createBean(Accepted.class));
 	}
 
+	@ParameterizedTest
+	@ValueSource(classes = { OwnTransaction.class, OwnTransactionOrNone.class, Plain.class })
+	void listenerOnTheThreadOfItsTransactionFailsTheStartWithoutJpa(Class<?> listener) {
+		withoutJpa(Asynchronous.class, listener).run((started) -> assertThat(started).getFailure()
+			.rootCause()
+			.hasMessageContainingAll(".paid(", "Make the listener @Async", "tenant")
+			.hasMessageNotContaining("REQUIRES_NEW"));
+	}
+
+	@Test
+	void asyncMustTakeEffectWithoutJpa() {
+		withoutJpa(OnAnotherThread.class)
+			.run((started) -> assertThat(started).getFailure().rootCause().hasMessageContaining("Add @EnableAsync"));
+		withoutJpa(OnAnotherThread.class, Asynchronous.class).run((started) -> {
+			CompletableFuture<Thread> listener = new CompletableFuture<>();
+			new TransactionTemplate(started.getBean(PlatformTransactionManager.class))
+				.executeWithoutResult((status) -> started.publishEvent(new Paid(listener)));
+			assertThat(listener.get()).isNotSameAs(Thread.currentThread());
+		});
+	}
+
+	private static ApplicationContextRunner withoutJpa(Class<?>... beans) {
+		return new ApplicationContextRunner().withClassLoader(new FilteredClassLoader("org.springframework.orm"))
+			.withConfiguration(AutoConfigurations.of(InMemoryServer.class, KvClientAutoConfiguration.class,
+					KvCoordinationAutoConfiguration.class))
+			.withUserConfiguration(Application.class, TransactionScopeTests.Manager.class)
+			.withUserConfiguration(beans);
+	}
+
 	@Test
 	void refusalIsCounted() {
 		new ApplicationContextRunner().withBean(SimpleMeterRegistry.class)
@@ -186,11 +218,51 @@ class LossAndListenerTests {
 
 	}
 
-	static class Plain {
+	public static class Plain {
 
 		@KvLocked("'invoices'")
 		@TransactionalEventListener
-		void paid(String payment) {
+		public void paid(String payment) {
+		}
+
+	}
+
+	@EnableAsync
+	static class Asynchronous {
+
+	}
+
+	public record Paid(CompletableFuture<Thread> listener) {
+	}
+
+	public static class OwnTransaction {
+
+		@KvLocked("'invoices'")
+		@TransactionalEventListener
+		@Transactional(propagation = Propagation.REQUIRES_NEW)
+		public void paid(String payment) {
+		}
+
+	}
+
+	public static class OwnTransactionOrNone {
+
+		@KvLocked("'invoices'")
+		@TransactionalEventListener(fallbackExecution = true)
+		@Transactional(propagation = Propagation.REQUIRES_NEW)
+		public void paid(String payment) {
+		}
+
+	}
+
+	public static class OnAnotherThread {
+
+		@Async
+		@KvLocked("'invoices'")
+		@TransactionalEventListener
+		@Transactional(propagation = Propagation.REQUIRES_NEW)
+		public void paid(Paid event) {
+			event.listener().complete(Thread.currentThread());
 		}
 
 	}

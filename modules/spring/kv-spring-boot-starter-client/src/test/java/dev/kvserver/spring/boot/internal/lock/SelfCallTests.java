@@ -93,6 +93,20 @@ class SelfCallTests {
 		assertThat(AopUtils.isAopProxy(create(nested(bean)))).isTrue();
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "Transfer", "TenantTransfer" })
+	void callerWhoseSingleNameOnlyBeginsAlikeFailsTheStart(String bean) {
+		assertThatThrownBy(() -> create(nested(bean))).rootCause()
+			.hasMessageContainingAll(".credit(", ".transfer(", "@Lazy");
+	}
+
+	@Test
+	void callerThatListsBothNamesOrHasTheSameExpressionHoldsTheLock() {
+		BothAccounts accounts = create(BothAccounts.class);
+		assertThat(accounts.transfer(1, 2)).containsExactlyInAnyOrder("accounts/1", "accounts/2");
+		assertThat(accounts.refund(2)).containsExactly("accounts/2");
+	}
+
 	@Test
 	void finalMethodCallsThroughTheProxy() {
 		assertThat(create(FinalCaller.class).order()).containsExactly("stock/tea");
@@ -261,6 +275,51 @@ class SelfCallTests {
 		@KvLocked("#ids.!['orders/' + #this]")
 		void order(List<Long> ids) {
 			reserve("tea");
+		}
+
+	}
+
+	static class Accounts {
+
+		@KvLocked("'accounts/' + #to")
+		List<String> credit(long to) {
+			return held();
+		}
+
+	}
+
+	static class Transfer extends Accounts {
+
+		@KvLocked("'accounts/' + #from")
+		void transfer(long from, long to) {
+			credit(to);
+		}
+
+	}
+
+	static class TenantTransfer {
+
+		@KvLocked("#tenant + '/accounts/' + #from")
+		void transfer(String tenant, long from, long to) {
+			credit(tenant, to);
+		}
+
+		@KvLocked("#tenant + '/accounts/' + #to")
+		void credit(String tenant, long to) {
+		}
+
+	}
+
+	static class BothAccounts extends Accounts {
+
+		@KvLocked("{'accounts/' + #from, 'accounts/' + #to}")
+		List<String> transfer(long from, long to) {
+			return credit(to);
+		}
+
+		@KvLocked("'accounts/' + #to")
+		List<String> refund(long to) {
+			return credit(to);
 		}
 
 	}
