@@ -7,7 +7,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import jakarta.servlet.ServletContext;
-import jakarta.servlet.http.HttpSession;
 
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.ApplicationEvent;
@@ -90,7 +89,7 @@ final class HttpSessions implements SmartInitializingSingleton {
 	 * fails, or when a visitor logs out twice.
 	 * @param deletion deletes the session, and returns whether it existed
 	 */
-	void end(HttpSession session, BooleanSupplier deletion) {
+	void end(KvHttpSession session, BooleanSupplier deletion) {
 		String id = session.getId();
 		boolean claimed = this.listeners.hearEnd() && this.ends.add(id);
 		boolean deleted = false;
@@ -100,7 +99,7 @@ final class HttpSessions implements SmartInitializingSingleton {
 		finally {
 			// If the claim is gone, it has held back the event of another deletion.
 			if (claimed && (deleted || !this.ends.remove(id))) {
-				this.listeners.destroyed(session);
+				session.reportEnd();
 			}
 		}
 	}
@@ -123,7 +122,7 @@ final class HttpSessions implements SmartInitializingSingleton {
 					listeners().created(KvHttpSession.ofEvent(HttpSessions.this, session, true));
 				}
 				if (!created && !HttpSessions.this.ends.remove(session.getId())) {
-					listeners().destroyed(KvHttpSession.ofEvent(HttpSessions.this, session, false));
+					KvHttpSession.ofEvent(HttpSessions.this, session, false).reportEnd();
 				}
 			}
 		}

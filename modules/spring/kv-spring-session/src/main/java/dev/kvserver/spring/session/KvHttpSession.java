@@ -174,7 +174,8 @@ final class KvHttpSession implements HttpSession {
 				ServletListeners.call(unbound, (it) -> it.valueUnbound(event));
 			}
 		}
-		if (this.mode != Mode.COPY) {
+		// What a listener removes from an ending copy is missing from the final report.
+		if (this.mode != Mode.COPY || !isValid()) {
 			this.sessions.listeners().attributeChanged(this, name, former, value);
 		}
 	}
@@ -201,6 +202,20 @@ final class KvHttpSession implements HttpSession {
 		finally {
 			this.state.set(after);
 			this.request = null;
+		}
+	}
+
+	/**
+	 * Tells the listeners that the session has ended. As in Tomcat, they can still use it
+	 * in {@code sessionDestroyed}, but not when its attributes are reported as removed.
+	 */
+	void reportEnd() {
+		ServletListeners listeners = this.sessions.listeners();
+		listeners.destroyed(this);
+		this.state.set(State.ENDED);
+		if (listeners.hearAttributes()) {
+			this.session.getAttributeNames()
+				.forEach((name) -> listeners.attributeChanged(this, name, this.session.getAttribute(name), null));
 		}
 	}
 

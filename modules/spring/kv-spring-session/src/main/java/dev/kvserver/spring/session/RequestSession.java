@@ -323,7 +323,7 @@ final class RequestSession {
 		boolean wasClaimed = this.claimed != null;
 		this.claimed = null;
 		if (wasClaimed && !current.session().isStored() && this.sessions.withdrawCreation(current.session().getId())) {
-			this.sessions.listeners().destroyed(KvHttpSession.ofEnd(this.sessions, current.session()));
+			KvHttpSession.ofEnd(this.sessions, current.session()).reportEnd();
 		}
 	}
 

@@ -79,7 +79,11 @@ final class ServletListeners {
 	}
 
 	boolean hearEnd() {
-		return !this.sessions.isEmpty();
+		return !this.sessions.isEmpty() || hearAttributes();
+	}
+
+	boolean hearAttributes() {
+		return !this.attributes.isEmpty();
 	}
 
 	void created(HttpSession session) {

@@ -25,13 +25,18 @@ import jakarta.servlet.AsyncContext;
 import jakarta.servlet.AsyncEvent;
 import jakarta.servlet.AsyncListener;
 import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletContextListener;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
 import jakarta.servlet.annotation.WebListener;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpServletResponseWrapper;
 import jakarta.servlet.http.HttpSession;
+import jakarta.servlet.http.HttpSessionAttributeListener;
 import jakarta.servlet.http.HttpSessionBindingEvent;
 import jakarta.servlet.http.HttpSessionBindingListener;
 import jakarta.servlet.http.HttpSessionEvent;
@@ -60,6 +65,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.session.Session;
 import org.springframework.session.config.annotation.web.http.EnableSpringHttpSession;
 import org.springframework.session.events.SessionCreatedEvent;
@@ -122,6 +128,21 @@ class HttpSessionTests {
 	}
 
 	@Test
+	void eachInstanceHearsOnceThatTheAttributesOfAnEndedSessionAreRemoved() {
+		start(Removals.class);
+		start(Removals.class);
+		send((request) -> request.getSession().setAttribute("user", "ann")).join();
+		send((request) -> request.getSession().invalidate()).join();
+		String last = send((request) -> request.getSession().setAttribute("user", "bob")).join().body();
+		sessions().deleteById(last);
+		for (ConfigurableApplicationContext instance : this.started) {
+			List<String> removed = instance.getBean(Removals.class).removed;
+			await("the last removal").until(() -> removed.contains("user=bob"));
+			assertThat(removed).containsExactly("user=ann", "user=bob");
+		}
+	}
+
+	@Test
 	void overlappingLogoutsAreHeardOnce() {
 		start();
 		send(HttpServletRequest::getSession).join();
@@ -146,9 +167,11 @@ class HttpSessionTests {
 
 	@Test
 	void failedSaveBeforeTheCompletionGives503() {
-		start();
+		start(FirstDispatch.class);
 		CompletableFuture<AsyncContext> async = new CompletableFuture<>();
 		CompletableFuture<HttpResponse<String>> response = send((request) -> async.complete(request.startAsync()));
+		// The end of the dispatch would also save the session.
+		this.started.getFirst().getBean(FirstDispatch.class).ended.join();
 		try (TestKv.Outage _ = server.kv().noSpace()) {
 			((HttpServletRequest) async.join().getRequest()).getSession().setAttribute("user", "ann");
 			async.join().complete();
@@ -329,6 +352,31 @@ class HttpSessionTests {
 				}
 
 			}, "/*");
+		}
+
+	}
+
+	@Order(Ordered.HIGHEST_PRECEDENCE)
+	static class FirstDispatch implements Filter {
+
+		final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+		@Override
+		public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+				throws IOException, ServletException {
+			chain.doFilter(request, response);
+			this.ended.complete(true);
+		}
+
+	}
+
+	static class Removals implements HttpSessionAttributeListener {
+
+		final List<String> removed = new CopyOnWriteArrayList<>();
+
+		@Override
+		public void attributeRemoved(HttpSessionBindingEvent event) {
+			this.removed.add(event.getName() + "=" + event.getValue());
 		}
 
 	}

@@ -27,7 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.session.autoconfigure.SessionAutoConfiguration;
@@ -40,6 +42,8 @@ import org.springframework.boot.webflux.autoconfigure.WebSessionIdResolverAutoCo
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.session.IndexResolver;
+import org.springframework.session.MapSession;
+import org.springframework.session.MapSessionRepository;
 import org.springframework.session.ReactiveMapSessionRepository;
 import org.springframework.session.Session;
 import org.springframework.session.SessionIdGenerator;
@@ -69,6 +73,18 @@ class SessionConfigurationTests {
 		.withConfiguration(SESSIONS)
 		.withConfiguration(AutoConfigurations.of(WebSessionIdResolverAutoConfiguration.class))
 		.withBean(KvClient.class, server::client, (bean) -> bean.setDestroyMethodName(""));
+
+	@Test
+	void filterThatCannotBeReplacedFailsTheStart() {
+		BeanFactoryPostProcessor otherClass = (beans) -> {
+			BeanDefinitionRegistry registry = (BeanDefinitionRegistry) beans;
+			registry.removeBeanDefinition("springSessionRepositoryFilter");
+			registry.registerBeanDefinition("springSessionRepositoryFilter", new RootBeanDefinition(OtherFilter.class));
+		};
+		this.servlet.withBean(BeanFactoryPostProcessor.class, () -> otherClass)
+			.run((context) -> assertThat(context).getFailure()
+				.hasMessageContainingAll("must replace", OtherFilter.class.getName()));
+	}
 
 	@Test
 	void sessionsAreASharedFeature() {
@@ -271,6 +287,14 @@ class SessionConfigurationTests {
 		@Bean
 		IndexResolver<Session> tenants() {
 			return (session) -> Map.of("tenant", String.valueOf(session.<Object>getAttribute("tenant")));
+		}
+
+	}
+
+	static class OtherFilter extends SessionRepositoryFilter<MapSession> {
+
+		OtherFilter() {
+			super(new MapSessionRepository(new HashMap<>()));
 		}
 
 	}

@@ -107,6 +107,19 @@ class SessionListenersTests {
 	}
 
 	@Test
+	void listenerForAttributesAloneHearsTheEndOfASession() {
+		this.servlet.withUserConfiguration(HttpSessionTests.Removals.class).run((context) -> {
+			KvSessionRepository sessions = context.getBean(KvSessionRepository.class);
+			KvSession session = sessions.createSession();
+			session.setAttribute("user", "ann");
+			sessions.save(session);
+			sessions.deleteById(session.getId());
+			await("the removal")
+				.until(() -> context.getBean(HttpSessionTests.Removals.class).removed.contains("user=ann"));
+		});
+	}
+
+	@Test
 	void valuesAreRequestedForAListenerOfTheParentContext() {
 		new ApplicationContextRunner().withUserConfiguration(OfOneEvent.class)
 			.run((parent) -> this.servlet.withParent(parent.getSourceApplicationContext())

@@ -53,10 +53,8 @@ final class Listener implements HttpSessionListener, HttpSessionAttributeListene
 
 	@Override
 	public void attributeRemoved(HttpSessionBindingEvent event) {
-		// Allowed: nothing is removed at the end of a session.
-		if (!SessionSteps.hasEnded(event.getSession())) {
-			report(Op.HEAR_ATTRIBUTES, "removed " + event.getName() + "=" + event.getValue(), event.getSession());
-		}
+		String state = SessionSteps.hasEnded(event.getSession()) ? " after the end" : "";
+		report(Op.HEAR_ATTRIBUTES, "removed " + event.getName() + "=" + event.getValue() + state, event.getSession());
 	}
 
 	@Override
