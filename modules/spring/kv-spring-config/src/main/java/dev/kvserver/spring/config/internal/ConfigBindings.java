@@ -7,16 +7,23 @@ import java.util.Map;
 
 import dev.kvserver.spring.config.KvConfig;
 import dev.kvserver.spring.config.KvConfigs;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.SmartApplicationListener;
+import org.springframework.core.NativeDetector;
+import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
 
 /** Binds, validates and updates the {@link KvConfig} of each type. Thread-safe. */
 public final class ConfigBindings implements KvConfigs, SmartApplicationListener {
 
 	/** The event is known by name, since this module does not depend on Spring Cloud. */
 	private static final String CLOUD_EVENT = "org.springframework.cloud.context.environment.EnvironmentChangeEvent";
+
+	/** Shows that the application has the part of Spring Cloud that refreshes it. */
+	private static final String CLOUD_REFRESH = "org.springframework.cloud.autoconfigure.RefreshAutoConfiguration";
 
 	private final ConfigurableApplicationContext context;
 
@@ -25,6 +32,16 @@ public final class ConfigBindings implements KvConfigs, SmartApplicationListener
 
 	public ConfigBindings(ConfigurableApplicationContext context) {
 		this.context = context;
+		requireCloudEvent(context.getClassLoader());
+	}
+
+	/** A native image cannot be refreshed, and omits the classes that it does not use. */
+	private static void requireCloudEvent(@Nullable ClassLoader classes) {
+		if (ClassUtils.isPresent(CLOUD_REFRESH, classes) && !NativeDetector.inNativeImage()) {
+			Assert.state(ClassUtils.isPresent(CLOUD_EVENT, classes),
+					"This version of Spring Cloud lacks " + CLOUD_EVENT + ", so a KvConfig would miss its refreshes. "
+							+ "Use a version that KV Server supports, or upgrade KV Server");
+		}
 	}
 
 	@Override
