@@ -1,9 +1,13 @@
 package dev.kvserver.raft.internal.autopilot;
 
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
@@ -139,19 +143,33 @@ final class ReplicaClient implements AutoCloseable {
 			}
 			replace(null);
 			boolean late = code == Status.Code.DEADLINE_EXCEEDED;
-			fail(late ? Failure.NO_RESPONSE : reason(ex),
-					(late || isUnconnected(ex)) ? ClusterView.Cause.UNREACHABLE : ClusterView.Cause.REFUSAL);
+			fail(late ? Failure.NO_RESPONSE : reason(ex), (late || isUnconnected(ex, open.address()))
+					? ClusterView.Cause.UNREACHABLE : ClusterView.Cause.REFUSAL);
 			return null;
 		}
 	}
 
-	/** Whether a failure means that no connection could be established. */
-	private static boolean isUnconnected(Exception failure) {
-		return Throwables.getCausalChain(failure)
-			.stream()
+	/** Whether a failure means that no connection could be established. Blocks. */
+	static boolean isUnconnected(Exception failure, InetSocketAddress address) {
+		List<Throwable> causes = Throwables.getCausalChain(failure);
+		if (causes.stream()
 			.anyMatch((cause) -> cause instanceof ConnectException || cause instanceof NoRouteToHostException
-					|| cause instanceof SslHandshakeTimeoutException
-					|| String.valueOf(cause.getMessage()).contains("unreachable"));
+					|| cause instanceof SslHandshakeTimeoutException)) {
+			return true;
+		}
+		// An unreachable network and a reset connection only differ in their messages,
+		// which the operating system can translate. A plain connection tells them apart.
+		return causes.stream().anyMatch(SocketException.class::isInstance) && !acceptsConnections(address);
+	}
+
+	private static boolean acceptsConnections(InetSocketAddress address) {
+		try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+			socket.connect(address, Math.toIntExact(TIMEOUT.toMillis()));
+			return true;
+		}
+		catch (IOException ex) {
+			return false;
+		}
 	}
 
 	private static String reason(Exception failure) {

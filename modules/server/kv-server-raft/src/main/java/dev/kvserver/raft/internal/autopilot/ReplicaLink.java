@@ -49,6 +49,8 @@ public final class ReplicaLink implements AutoCloseable {
 
 	private final GrpcKvStore store;
 
+	private final InetSocketAddress address;
+
 	/**
 	 * Creates a link, which connects with the first call. Blocks to load the credentials.
 	 * @param url the peer URL of the replica, whose scheme says whether to use TLS
@@ -57,6 +59,7 @@ public final class ReplicaLink implements AutoCloseable {
 	 * @param timeout the timeout for calls through {@link #store()}
 	 */
 	public ReplicaLink(String url, InetSocketAddress address, @Nullable TlsOptions tls, Duration timeout) {
+		this.address = address;
 		URI uri = URI.create(url);
 		Metadata headers = new Metadata();
 		headers.put(ResponseParts.REPLICA_HEADER, "true");
@@ -89,6 +92,10 @@ public final class ReplicaLink implements AutoCloseable {
 	}
 
 	/** Closes the connection. Calls in progress fail. */
+	InetSocketAddress address() {
+		return this.address;
+	}
+
 	@Override
 	public void close() {
 		this.store.close();
