@@ -96,6 +96,13 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 	}
 
 	@Override
+	protected String remedyForSelfCall(Method called, String beanName) {
+		return "If the caller holds another lock, list both names on the caller, as in "
+				+ "@KvLocked(\"{'accounts/' + #from, 'accounts/' + #to}\"). If it holds the same lock or none, "
+				+ "inject the bean into itself with @Lazy and call that reference, or move the method to another bean";
+	}
+
+	@Override
 	protected void check(Object bean, Method method) {
 		if (!settings(method).allowEarlierReads() && LockedCall.TRANSACTIONS) {
 			LockedListeners.check(bean, method, this.beans);

@@ -97,7 +97,7 @@ class SelfCallTests {
 	@ValueSource(strings = { "Transfer", "TenantTransfer" })
 	void callerWhoseSingleNameOnlyBeginsAlikeFailsTheStart(String bean) {
 		assertThatThrownBy(() -> create(nested(bean))).rootCause()
-			.hasMessageContainingAll(".credit(", ".transfer(", "@Lazy");
+			.hasMessageContainingAll(".credit(", ".transfer(", "{'accounts/' + #from, 'accounts/' + #to}", "@Lazy");
 	}
 
 	@Test
