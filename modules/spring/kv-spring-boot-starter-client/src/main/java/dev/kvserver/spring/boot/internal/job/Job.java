@@ -306,7 +306,7 @@ final class Job {
 		remember(stored.replaced());
 		remember(stored.formerValue());
 		JobRecord last = remember(stored.value());
-		JobRecord record = last.keptBy(claim.token(), now());
+		JobRecord record = last.keptBy(claim.token(), now()).withFrequent(!isRecorded());
 		if (last.equals(this.unconfirmed)) {
 			return new Due(claim, stored, record, last.turn());
 		}

@@ -23,14 +23,17 @@ import org.jspecify.annotations.Nullable;
  * @param skipped the time of the last turn that fell into a pause
  * @param keptSince when the record was created. An earlier turn may have run unrecorded
  * @param leader the token of the last runner. Older releases ignore a record without it
+ * @param frequent whether the runner only has frequent schedules, so that this record
+ * does not tell when the job last ran
  */
 record JobRecord(Instant turn, KvJobOutcome outcome, KvJobOutcome previous, String instance, Instant ended,
-		Instant lastSuccess, Instant lastUnfinished, Instant skipped, Instant keptSince, long leader) {
+		Instant lastSuccess, Instant lastUnfinished, Instant skipped, Instant keptSince, long leader,
+		boolean frequent) {
 
 	static final Instant NEVER = Instant.EPOCH;
 
 	static final JobRecord NONE = new JobRecord(NEVER, KvJobOutcome.NONE, KvJobOutcome.NONE, "", NEVER, NEVER, NEVER,
-			NEVER, NEVER, 0);
+			NEVER, NEVER, 0, false);
 
 	/** The value that takes the place of a record to ask for a turn. */
 	static final String REQUEST = "run";
@@ -41,24 +44,30 @@ record JobRecord(Instant turn, KvJobOutcome outcome, KvJobOutcome previous, Stri
 	JobRecord begin(Instant time, String identity) {
 		KvJobOutcome before = (this.outcome == KvJobOutcome.RUNNING) ? this.previous : this.outcome;
 		return new JobRecord(time, KvJobOutcome.RUNNING, before, identity, NEVER, this.lastSuccess, this.lastUnfinished,
-				this.skipped, this.keptSince, this.leader);
+				this.skipped, this.keptSince, this.leader, this.frequent);
 	}
 
 	JobRecord end(KvJobOutcome result, Instant now) {
 		boolean unfinished = result == KvJobOutcome.UNFINISHED;
 		return new JobRecord(this.turn, result, KvJobOutcome.NONE, this.instance, unfinished ? NEVER : now,
 				(result == KvJobOutcome.SUCCEEDED) ? now : this.lastSuccess, unfinished ? now : this.lastUnfinished,
-				this.skipped, this.keptSince, this.leader);
+				this.skipped, this.keptSince, this.leader, this.frequent);
 	}
 
 	JobRecord skip(Instant time) {
 		return new JobRecord(this.turn, this.outcome, this.previous, this.instance, this.ended, this.lastSuccess,
-				this.lastUnfinished, time, this.keptSince, this.leader);
+				this.lastUnfinished, time, this.keptSince, this.leader, this.frequent);
 	}
 
 	JobRecord keptBy(long token, Instant now) {
 		return new JobRecord(this.turn, this.outcome, this.previous, this.instance, this.ended, this.lastSuccess,
-				this.lastUnfinished, this.skipped, this.keptSince.equals(NEVER) ? now : this.keptSince, token);
+				this.lastUnfinished, this.skipped, this.keptSince.equals(NEVER) ? now : this.keptSince, token,
+				this.frequent);
+	}
+
+	JobRecord withFrequent(boolean value) {
+		return new JobRecord(this.turn, this.outcome, this.previous, this.instance, this.ended, this.lastSuccess,
+				this.lastUnfinished, this.skipped, this.keptSince, this.leader, value);
 	}
 
 	/** Returns the time of the last turn that has begun or was skipped. */
@@ -84,7 +93,7 @@ record JobRecord(Instant turn, KvJobOutcome outcome, KvJobOutcome previous, Stri
 				+ ((this.previous != KvJobOutcome.NONE) ? " previous=" + text(this.previous) : "")
 				+ field("last-success", this.lastSuccess) + field("last-unfinished", this.lastUnfinished)
 				+ field("skipped", this.skipped) + field("kept-since", this.keptSince) + " leader=" + this.leader
-				+ INSTANCE + this.instance;
+				+ (this.frequent ? " frequent=true" : "") + INSTANCE + this.instance;
 	}
 
 	private static String field(String name, Instant time) {
@@ -111,7 +120,7 @@ record JobRecord(Instant turn, KvJobOutcome outcome, KvJobOutcome previous, Stri
 					outcome(fields.getOrDefault("previous", "none")), text.substring(end + INSTANCE.length()),
 					time(fields, "ended"), time(fields, "last-success"), time(fields, "last-unfinished"),
 					time(fields, "skipped"), time(fields, "kept-since"),
-					Long.parseLong(fields.getOrDefault("leader", "")));
+					Long.parseLong(fields.getOrDefault("leader", "")), Boolean.parseBoolean(fields.get("frequent")));
 		}
 		catch (IllegalArgumentException | DateTimeParseException _) {
 			return null;
