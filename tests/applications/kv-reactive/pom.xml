@@ -9,7 +9,7 @@
 	</parent>
 	<artifactId>kv-reactive</artifactId>
 	<name>KV Server with WebFlux</name>
-	<description>Tests with BlockHound that sessions, caches and rate limits never make an event loop wait</description>
+	<description>Tests with BlockHound that sessions, caches, rate limits and guards never make an event loop wait</description>
 
 	<properties>
 		<maven.deploy.skip>true</maven.deploy.skip>
@@ -90,4 +90,27 @@
 			<scope>test</scope>
 		</dependency>
 	</dependencies>
+
+	<build>
+		<plugins>
+			<plugin>
+				<groupId>org.codehaus.mojo</groupId>
+				<artifactId>build-helper-maven-plugin</artifactId>
+				<executions>
+					<execution>
+						<!-- A test jar would be missing in builds that compile no tests. -->
+						<id>test-fixtures</id>
+						<goals>
+							<goal>add-test-source</goal>
+						</goals>
+						<configuration>
+							<sources>
+								<source>../../../kv-server-core/src/test/fixtures/java</source>
+							</sources>
+						</configuration>
+					</execution>
+				</executions>
+			</plugin>
+		</plugins>
+	</build>
 </project>

@@ -16,9 +16,10 @@ import reactor.core.scheduler.NonBlocking;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Fails a test in which a thread of Reactor has waited. BlockHound is there before the
- * first request, so it also sees what is only done once. Its findings are collected,
- * since an exception could be swallowed.
+ * Fails a test in which a thread of Reactor has waited, or an event loop of a server
+ * while it ran the application's interceptors. BlockHound is there before the first
+ * request, so it also sees what is only done once. Its findings are collected, since an
+ * exception could be swallowed.
  */
 final class BlockingCalls implements BeforeAllCallback, AfterEachCallback {
 
@@ -32,9 +33,19 @@ final class BlockingCalls implements BeforeAllCallback, AfterEachCallback {
 
 	private static void record(BlockingMethod method) {
 		List<String> frames = StackWalker.getInstance().walk((stack) -> stack.map(Object::toString).toList());
-		if (Thread.currentThread() instanceof NonBlocking && !isLockOfAnExecutor(frames)) {
+		boolean watched = Thread.currentThread() instanceof NonBlocking || isInInterceptors(frames);
+		if (watched && !isLockOfAnExecutor(frames)) {
 			waits.add(frames.stream().limit(40).collect(Collectors.joining("\n", method + "\n", "\n")));
 		}
+	}
+
+	/**
+	 * A member's event loop may wait for the lock of its Raft node. It also writes a
+	 * small proposal to its leader's socket if the socket's buffer has room for it.
+	 */
+	private static boolean isInInterceptors(List<String> frames) {
+		return frames.stream().anyMatch((frame) -> frame.matches(".*\\.(GuardInterceptor|ObservedCall)\\b.*"))
+				&& frames.stream().noneMatch((frame) -> frame.contains("jraft") || frame.contains("PeerOutput.send("));
 	}
 
 	/** The JDK's pools and timers hold a lock while they add a task to their queue. */

@@ -9,6 +9,7 @@ import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.access.SecurityInterceptors;
+import dev.kvserver.server.internal.shared.extension.CallStep;
 import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -84,11 +85,20 @@ final class SecurityGuards {
 		}
 
 		@Override
+		public boolean mayBlockIn(CallStep step, MethodDescriptor<?, ?> method) {
+			return step == CallStep.REQUESTS && needsRules(method.getFullMethodName()) && !isNonBlocking();
+		}
+
+		private static boolean needsRules(String method) {
+			return !method.startsWith("etcdserverpb.");
+		}
+
+		@Override
 		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
 				ServerCallHandler<Q, A> next) {
 			SecurityContext context = GrpcSecurity.SECURITY_CONTEXT_KEY.get();
 			String method = call.getMethodDescriptor().getFullMethodName();
-			if (method.startsWith("etcdserverpb.")
+			if (!needsRules(method)
 					|| (context == null && this.deciding.stream().noneMatch(GrpcLibraries::isSpringSecurity))) {
 				return next.startCall(call, headers);
 			}

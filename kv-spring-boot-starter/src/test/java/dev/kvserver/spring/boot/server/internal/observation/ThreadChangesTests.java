@@ -7,6 +7,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvGuard;
+import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.shared.extension.NonBlockingInterceptor;
 import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
 import dev.kvserver.spring.boot.server.autoconfigure.KvApplicationGrpcServerAutoConfiguration;
@@ -95,6 +96,11 @@ class ThreadChangesTests {
 			.run((context) -> assertThreadsOfAGet(context, LOOP, POOL, LOOP));
 	}
 
+	@Test
+	void getWithAnInterceptorThatMayBlockVisitsThePoolForItsStart() {
+		this.application.withBean(Passing.class).run((context) -> assertThreadsOfAGet(context, POOL, LOOP));
+	}
+
 	/** The last event joins the task in the pool if that task is still running. */
 	private void assertThreadsOfAGet(ApplicationContext context, String... threads) {
 		for (int port : ports(context)) {
@@ -113,6 +119,16 @@ class ThreadChangesTests {
 
 	private static List<Integer> ports(ApplicationContext context) {
 		return List.of(context.getBean(KvServer.class).port(), context.getBean(GrpcServerLifecycle.class).getPort());
+	}
+
+	static final class Passing implements KvServerInterceptor {
+
+		@Override
+		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+				ServerCallHandler<Q, A> next) {
+			return next.startCall(call, headers);
+		}
+
 	}
 
 	/**
