@@ -9,7 +9,7 @@
 	</parent>
 	<artifactId>kv-recipes</artifactId>
 	<name>KV Server recipes</name>
-	<description>The manual's recipes for server-sent events and Bucket4j's local tokens</description>
+	<description>The manual's recipes for server-sent events, Bucket4j's local tokens and BoringSSL</description>
 
 	<properties>
 		<maven.deploy.skip>true</maven.deploy.skip>
@@ -55,6 +55,16 @@
 		<dependency>
 			<groupId>io.projectreactor</groupId>
 			<artifactId>reactor-core</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>io.netty</groupId>
+			<artifactId>netty-pkitesting</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>io.netty</groupId>
+			<artifactId>netty-tcnative-boringssl-static</artifactId>
 			<scope>test</scope>
 		</dependency>
 	</dependencies>

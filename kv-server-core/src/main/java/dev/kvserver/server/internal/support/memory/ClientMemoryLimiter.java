@@ -148,8 +148,7 @@ public final class ClientMemoryLimiter {
 			if (chosen.isEmpty()) {
 				return;
 			}
-			warn("Clients%s keep more than %d MB in open connections, calls and watchers"
-				.formatted(share.unauthenticatedOnly ? " without a login" : "", share.maxBytes >> 20), chosen.get(0));
+			warn(describeExcess(share), chosen.get(0));
 			for (int i = 0; i < chosen.size() && excess > 0; i++) {
 				long bytes = Math.min(excess, chosen.get(i).bytes());
 				excess -= bytes;
@@ -159,6 +158,14 @@ public final class ClientMemoryLimiter {
 				return;
 			}
 		}
+	}
+
+	private static String describeExcess(Share share) {
+		String excess = "keep more than %d MB in open connections, calls and watchers".formatted(share.maxBytes >> 20);
+		return share.unauthenticatedOnly
+				? "Clients that have not logged in yet " + excess + ". This is to be expected when many clients "
+						+ "connect at once, such as after a restart, and etcd's clients then try again"
+				: "Clients " + excess;
 	}
 
 	private void evictStreams(Connection connection, long bytes, Share share) {
