@@ -2,6 +2,7 @@ package dev.kvserver.conformance.process;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Starts the servers that are compared with the reference. */
 public final class Candidates {
@@ -23,14 +24,27 @@ public final class Candidates {
 	}
 
 	/**
+	 * Whether {@code -Dkv.candidate=spring} sends the clients to Spring's gRPC server.
+	 */
+	private static boolean areOnSpringsServer() {
+		return "spring".equals(System.getProperty("kv.candidate"));
+	}
+
+	/**
 	 * Starts an empty server: this one, or a second reference with {@code
-	 * -Dkv.candidate=etcd}, which shows whether a case is valid.
+	 * -Dkv.candidate=etcd}, which shows whether a case is valid. With {@code
+	 * -Dkv.candidate=spring}, it is an application that serves on Spring's gRPC server.
 	 * @param durable whether this server stores its data in a directory
 	 * @return the running server
 	 */
 	public static ServerUnderTest start(boolean durable) {
 		if (areEtcd()) {
 			return EtcdProcess.startFast(EtcdBinary.reference());
+		}
+		if (areOnSpringsServer()) {
+			ServerUnderTest application = sampleApp();
+			application.start();
+			return application;
 		}
 		return startOurs(durable, LONG_INTERVAL);
 	}
@@ -106,6 +120,11 @@ public final class Candidates {
 	public static ServerUnderTest sampleApp(String... arguments) {
 		if (areEtcd()) {
 			return new EtcdProcess(EtcdBinary.reference());
+		}
+		if (areOnSpringsServer()) {
+			// With the client port, the member would have two client URLs, unlike etcd.
+			Stream<String> all = Stream.concat(Stream.of("--kv.server.listen.enabled=false"), Stream.of(arguments));
+			return SampleAppProcess.onSpringsServer(LONG_INTERVAL, all.toArray(String[]::new));
 		}
 		return new SampleAppProcess(arguments);
 	}

@@ -50,11 +50,11 @@ public final class SampleAppProcess extends RestartableProcess {
 	}
 
 	/** Creates an application whose {@link #port()} is that of Spring's gRPC server. */
-	public static SampleAppProcess onSpringsServer(Duration progressInterval) {
-		return new SampleAppProcess(SPRINGS_PORT,
-				List.of("--kv.server.grpc.expose-on-application-server=true", "--spring.grpc.server.address=127.0.0.1",
-						"--spring.grpc.server.port=0",
-						"--kv.server.watch.progress-notify-interval=" + progressInterval.toMillis() + "ms"));
+	public static SampleAppProcess onSpringsServer(Duration progressInterval, String... arguments) {
+		Stream<String> exposing = Stream.of("--kv.server.grpc.expose-on-application-server=true",
+				"--spring.grpc.server.address=127.0.0.1", "--spring.grpc.server.port=0",
+				"--kv.server.watch.progress-notify-interval=" + progressInterval.toMillis() + "ms");
+		return new SampleAppProcess(SPRINGS_PORT, Stream.concat(exposing, Stream.of(arguments)).toList());
 	}
 
 	/** Limits the heap to a size such as {@code 256m}. */
