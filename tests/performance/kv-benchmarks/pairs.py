@@ -18,17 +18,18 @@ from single import EXPOSE, Application, Server, with_flags
 
 @dataclass(frozen=True)
 class Served:
-    """The address that gets the calls, and all processes that work for them."""
+    """The address that gets the calls, all processes that work for them, and the token that they need, if any."""
 
     address: str
     side: Side
+    token: str
 
 
 Start = Callable[[ExitStack], Served]
 
 
-def served(address: str, *processes: Any, database: Any = None) -> Served:
-    return Served(address, Side(None, None, processes, database))
+def served(address: str, *processes: Any, database: Any = None, token: str = '') -> Served:
+    return Served(address, Side(None, None, processes, database), token)
 
 
 def members(program: Path | str, size: int = 1, flags: Sequence[str] = (), backups: bool = False) -> Start:
@@ -53,9 +54,9 @@ def with_tls(program: Path, key: str, *flags: str) -> Start:
     return start
 
 
-def application(*arguments: str) -> Start:
+def application(*arguments: str, main: str = 'LoadedApplication', libraries: str = '') -> Start:
     def start(stack: ExitStack) -> Served:
-        server = stack.enter_context(closing(Application(*arguments)))
+        server = stack.enter_context(closing(Application(*arguments, main=main, libraries=libraries)))
         server.await_ready()
         return served((server.on_springs_server() if EXPOSE in arguments else server).address, server.process)
     return start

@@ -1,5 +1,5 @@
 """The rows of the benchmark "width": which calls each set-up gets, with sizes that are drawn from a seed."""
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from random import Random
 
 Flags = dict[str, int | str]
@@ -16,11 +16,12 @@ class Call:
 
 @dataclass(frozen=True)
 class Row:
-    """A call, and the calls that write its data once for each server."""
+    """A call, the calls that write its data once for each server, and one that stays open during the row."""
 
     name: str
     call: Call
     data: tuple[Call, ...] = ()
+    beside: Call | None = None
 
 
 class Rows:
@@ -82,6 +83,32 @@ class Rows:
 
     def puts(self) -> list[Row]:
         return [self.load('put', 'put')]
+
+    def small_get(self) -> list[Row]:
+        return [self.load('get, 16 callers', 'get', calls=16)]
+
+    def small_put(self) -> list[Row]:
+        return [self.load('put, 16 callers', 'put', calls=16)]
+
+    def small_calls(self) -> list[Row]:
+        return [*self.small_get(), *self.small_put()]
+
+    def gets(self) -> list[Row]:
+        return [self.load('get', 'get'), self.load('get, one at a time', 'get', calls=1)]
+
+    def guarded(self) -> list[Row]:
+        return [*self.small_get(), self.write('renewal of 100 leases', 'keep-alive', count=100)]
+
+    def intercepted(self) -> list[Row]:
+        return [*self.small_calls(), self.load('put for 1,000 watchers', 'put', calls=16, watchers=1000)]
+
+    def secured(self) -> list[Row]:
+        return [*self.small_get(), self.write('lock', 'lock', count=1000, calls=16)]
+
+    def rechecked(self) -> list[Row]:
+        watchers = Call('hold-watchers', {'count': 10_000, 'streams': 1000})
+        rows = [*self.small_get(), Row('an idle second', Call('idle'))]
+        return [replace(row, name=f'{row.name}, beside 10,000 watchers', beside=watchers) for row in rows]
 
     def one_member(self) -> list[Row]:
         return [

@@ -89,12 +89,12 @@ class Application(Server):
     A store in memory gets a large heap, since it would otherwise compact the history that watchers catch up with.
     """
 
-    def __init__(self, *arguments):
-        self.spring_port, path = free_port(), starter.build()
+    def __init__(self, *arguments, main='LoadedApplication', libraries=''):
+        self.spring_port, path = free_port(), starter.build(main, libraries)
         in_memory = '--kv.server.store.type=memory' in arguments
         super().__init__('the application', lambda _: [
-            'java', '-Xmx4g' if in_memory else '-Xmx256m', '-cp', path, 'dev.kvserver.empty.LoadedApplication',
-            '--server.port=0',
+            'java', '-Xmx4g' if in_memory else '-Xmx256m', '-cp', path, f'dev.kvserver.empty.{main}',
+            '--server.address=127.0.0.1', '--server.port=0',
             *([] if in_memory else [f'--kv.server.store.data-dir={self.directory}/data']),
             f'--kv.server.listen.addresses={self.address}',
             '--spring.grpc.server.address=127.0.0.1', f'--spring.grpc.server.port={self.spring_port}', *arguments],

@@ -1,4 +1,5 @@
 """What the starter adds to the start of an empty web application with the Actuator, and its first calls."""
+import os
 import statistics
 import subprocess
 import sys
@@ -10,13 +11,17 @@ from common import PUT, ROOT, TARGET, cpu_seconds, free_port, medians, megabytes
 
 SOURCE = TARGET.parent / 'empty-app'
 BUILT = TARGET / 'empty-app'
+# KV_REPOSITORY selects the starters in another local Maven repository, such as those of an earlier build.
+REPOSITORY = os.environ.get('KV_REPOSITORY')
 
 
 def maven(*arguments):
     """Maven adds the arguments in the variable MAVEN_ARGS, which can name another local repository."""
-    subprocess.run(['./mvnw', '-q', '-ntp', *arguments], cwd=ROOT, check=True)
+    local = [f'-Dmaven.repo.local={REPOSITORY}'] if REPOSITORY else []
+    subprocess.run(['./mvnw', '-q', '-ntp', *local, *arguments], cwd=ROOT, check=True)
 
 
+@cache
 def class_path(profile):
     file = BUILT / 'class-path'
     maven('-f', SOURCE, '-P', profile, 'dependency:build-classpath', '-DincludeScope=runtime',
@@ -25,11 +30,20 @@ def class_path(profile):
 
 
 @cache
-def build():
-    """Compiles the applications, and returns their class path with the starter for a data directory."""
-    maven('-Dmaven.test.skip=true', '-pl', ':kv-spring-boot-starter-rocksdb', '-am', 'install')
-    path = class_path('rocksdb')
-    output(['javac', '-proc:none', '-cp', path, '-d', BUILT, *SOURCE.glob('*Application.java')])
+def install() -> None:
+    if not REPOSITORY:
+        maven('-Dmaven.test.skip=true', '-pl', ':kv-spring-boot-starter-rocksdb', '-am', 'install')
+
+
+@cache
+def build(main: str, libraries: str = '') -> str:
+    """Compiles an application, and returns its class path with the starter for a data directory.
+
+    The libraries are named by a further profile of the application's POM.
+    """
+    install()
+    path: str = class_path(f'rocksdb,{libraries}' if libraries else 'rocksdb')
+    output(['javac', '-proc:none', '-cp', path, '-d', BUILT, SOURCE / f'{main}.java'])
     return path
 
 
@@ -124,5 +138,5 @@ def add_options(options):
 
 
 def run(given):
-    build()
+    build('EmptyApplication')
     print_lines(table(class_path('!starter'), class_path('starter'), given.rounds))

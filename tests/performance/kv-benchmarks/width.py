@@ -5,13 +5,14 @@ import sys
 import time
 import traceback
 from argparse import ArgumentParser, Namespace
-from collections.abc import Iterator
-from contextlib import ExitStack
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from functools import cache
 from statistics import median
 
-from common import COMMAND, GO, WARM, build_command, build_etcd, digits, duration, factor, output
+from common import COMMAND, GO, WARM, build_command, build_etcd, digits, duration, factor, output, running
+from extensions import EXTENSION_PAIRS
 from pairs import PAIRS, Served, Start
 from rows import Call, Row, Rows
 from spring import SPRING_PAIRS, SpringPair, spring_cells
@@ -35,10 +36,26 @@ class Result:
                 f'{factor(self.ratio())} | {digits(min(ratios), 2)} to {digits(max(ratios), 2)} |')
 
 
+def command(call: Call, server: Served, **more: float) -> list[str]:
+    flags = [f'-{name}={value}' for name, value in {**call.flags, **more, 'token': server.token}.items()]
+    return [str(GO / 'bin' / call.program), *flags, call.operation, server.address]
+
+
 def make(call: Call, server: Served, **more: float) -> int:
     """Returns the number of operations."""
-    flags = [f'-{name}={value}' for name, value in {**call.flags, **more}.items()]
-    return int(json.loads(output([GO / 'bin' / call.program, *flags, call.operation, server.address]))['count'])
+    return int(json.loads(output(command(call, server, **more)))['count'])
+
+
+@contextmanager
+def kept_open(call: Call | None, servers: list[Served]) -> Iterator[None]:
+    """Keeps a call open on each server. Its program prints a line when it is ready."""
+    with ExitStack() as stack:
+        programs = [stack.enter_context(running(command(call, server))) for server in servers] if call else []
+        ready = all(program.stdout.readline() for program in programs)
+        if ready:
+            yield
+        if not ready or any(program.poll() is not None for program in programs):
+            sys.exit(f'{call} has ended')
 
 
 def one_run(call: Call, server: Served, seconds: float) -> tuple[float, float]:
@@ -61,17 +78,23 @@ def measure(row: Row, servers: list[Served], given: Namespace, first: bool) -> l
 
 
 @cache
-def build_servers() -> None:
+def build_peer() -> None:
     build_etcd()
+
+
+@cache
+def build_servers() -> None:
+    build_peer()
     build_command()
     output([COMMAND, 'prepare'])
 
 
-def of_servers(name: str, peer: str, rows: list[Row], starts: list[Start], given: Namespace) -> Iterator[Result]:
+def of_servers(name: str, peer: str, rows: list[Row], starts: list[Start], build: Callable[[], None],
+               given: Namespace) -> Iterator[Result]:
     wanted = [row for row in rows if re.search(given.rows, f'{name}: {row.name}')]
     if not wanted:
         return
-    build_servers()
+    build()
     with ExitStack() as stack:
         servers = [start(stack) for start in starts]
         written: list[Call] = []
@@ -81,7 +104,9 @@ def of_servers(name: str, peer: str, rows: list[Row], starts: list[Start], given
                 for server in servers:
                     make(call, server)
                     server.side.await_idle()
-            yield Result(f'{name}: {row.name}', peer, *measure(row, servers, given, row is wanted[0]))
+            with kept_open(row.beside, servers):
+                runs = measure(row, servers, given, row is wanted[0])
+            yield Result(f'{name}: {row.name}', peer, *runs)
 
 
 def of_spring(pair: SpringPair, given: Namespace) -> Iterator[Result]:
@@ -107,7 +132,9 @@ def add_options(options: ArgumentParser) -> None:
 
 def run(given: Namespace) -> None:
     rows, results, failed = Rows(given.seed, given.history), [], False
-    parts = [of_servers(name, peer, getattr(rows, kind)(), starts, given) for name, peer, kind, *starts in PAIRS]
+    parts = [of_servers(name, peer, getattr(rows, kind)(), starts, build, given)
+             for pairs, build in ((PAIRS, build_servers), (EXTENSION_PAIRS, build_peer))
+             for name, peer, kind, *starts in pairs]
     parts += [of_spring(pair, given) for pair in SPRING_PAIRS]
     for part in parts:
         try:

@@ -3,6 +3,8 @@ package dev.kvserver.empty;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
+import dev.kvserver.server.extension.KvEffect;
+import dev.kvserver.server.extension.KvGuard;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -38,10 +40,32 @@ public class LoadedApplication {
 	}
 
 	@Bean
+	@Profile("guard")
+	KvGuard guard() {
+		return new SecretsGuard(false);
+	}
+
+	@Bean
+	@Profile("non-blocking-guard")
+	KvGuard nonBlockingGuard() {
+		return new SecretsGuard(true);
+	}
+
+	@Bean
 	@Profile("pool")
 	GrpcServerExecutorProvider grpcExecutor() {
 		ExecutorService pool = Executors.newWorkStealingPool();
 		return () -> pool;
+	}
+
+	/** The guard of the manual. */
+	private record SecretsGuard(boolean isNonBlocking) implements KvGuard {
+
+		@Override
+		public boolean allows(KvEffect effect) {
+			return !effect.reads("secrets/") && !effect.writes("secrets/") && !effect.isAdministrative();
+		}
+
 	}
 
 }

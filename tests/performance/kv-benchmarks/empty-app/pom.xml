@@ -40,5 +40,27 @@
 				</dependency>
 			</dependencies>
 		</profile>
+		<profile>
+			<id>tracing</id>
+			<dependencies>
+				<dependency>
+					<groupId>org.springframework.boot</groupId>
+					<artifactId>spring-boot-micrometer-tracing-brave</artifactId>
+				</dependency>
+				<dependency>
+					<groupId>io.micrometer</groupId>
+					<artifactId>micrometer-tracing-bridge-brave</artifactId>
+				</dependency>
+			</dependencies>
+		</profile>
+		<profile>
+			<id>security</id>
+			<dependencies>
+				<dependency>
+					<groupId>org.springframework.boot</groupId>
+					<artifactId>spring-boot-starter-security-oauth2-resource-server</artifactId>
+				</dependency>
+			</dependencies>
+		</profile>
 	</profiles>
 </project>

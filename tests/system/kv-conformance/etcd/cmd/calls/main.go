@@ -31,6 +31,7 @@ var (
 	concurrency = flag.Int("calls", 1, "the number of concurrent calls")
 	seconds     = flag.Float64("seconds", 0, "the time after which no further call begins")
 	user        = flag.String("user", "", "a user whose password is its name")
+	token       = flag.String("token", "", "a JWT that each call carries")
 	inTurn      = flag.Bool("in-turn", false, "whether a watcher waits for the previous one, as in etcd's client")
 	secure      = flag.Bool("tls", false, "whether the server has the self-signed certificate of the benchmark")
 
@@ -56,7 +57,7 @@ func main() {
 		tlsConfig = &tls.Config{InsecureSkipVerify: true}
 	}
 	client = must(clientv3.New(clientv3.Config{Endpoints: []string{flag.Arg(1)}, TLS: tlsConfig,
-		Username: *user, Password: *user, MaxCallSendMsgSize: 8 << 20}))
+		Username: *user, Password: *user, Token: *token, MaxCallSendMsgSize: 8 << 20}))
 	var calls atomic.Int64
 	var callers sync.WaitGroup
 	begin := time.Now()

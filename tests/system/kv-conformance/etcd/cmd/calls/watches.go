@@ -6,6 +6,7 @@ import (
 	"log"
 	"math/rand/v2"
 	"sync"
+	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -23,6 +24,8 @@ var watchOperations = map[string]operation{
 	"replay":          catchingUp(func(start int64) []watcher { return wholePrefix(start, false) }),
 	"replay-prev":     catchingUp(func(start int64) []watcher { return wholePrefix(start, true) }),
 	"create-watch":    createAndCancel,
+	"hold-watchers":   plain(holdWatchers),
+	"idle":            plain(func() { time.Sleep(time.Second) }),
 	"batches":         plain(func() { batches(func(i int) int { return i * *count / *keys }) }),
 	"mixed-batches":   plain(func() { batches(func(i int) int { return i % *count }) }),
 	"deleted-batches": plain(deletedBatches),
@@ -157,6 +160,23 @@ func catchUp(all []watcher) {
 			left--
 		}
 	}
+}
+
+// holdWatchers prints a line when it has created its watchers, and keeps them until the process is killed.
+func holdWatchers() {
+	each := *count / *streams
+	inParallel(*streams, func(number int) {
+		stream := openWatch(ctx)
+		for i := range each {
+			check(stream.Send(create(&pb.WatchCreateRequest{Key: []byte(key(number*each + i))})))
+			if response := must(stream.Recv()); !response.Created || response.Canceled {
+				log.Fatal("not created: ", response)
+			}
+		}
+		go func() { log.Fatal("an idle watcher has received ", must(stream.Recv())) }()
+	})
+	fmt.Println("watching")
+	select {}
 }
 
 func createAndCancel() func() {

@@ -90,6 +90,9 @@ func (c *connection) open(method string, receive func([]byte), body []byte, unar
 		{":path", "/etcdserverpb." + method}, {"content-type", "application/grpc"}, {"te", "trailers"}} {
 		check(c.encoder.WriteField(hpack.HeaderField{Name: field[0], Value: field[1]}))
 	}
+	if *token != "" {
+		check(c.encoder.WriteField(hpack.HeaderField{Name: "token", Value: *token}))
+	}
 	check(c.framer.WriteHeaders(http2.HeadersFrameParam{StreamID: id, BlockFragment: c.headers.Bytes(), EndHeaders: true}))
 	for len(body) > 0 {
 		c.written.Signal()

@@ -40,6 +40,7 @@ var (
 	seconds    = flag.Float64("seconds", 1e6, "the time after which it ends")
 	total      = flag.Int64("total", math.MaxInt64, "the number of calls after which it ends")
 	watchers   = flag.Int("watchers", 0, "watchers of all keys during put, update or mix, a multiple of 10")
+	token      = flag.String("token", "", "a JWT that each call carries")
 )
 
 // The last known revision of each key, for updates.
