@@ -11,8 +11,9 @@ import java.util.Map;
 import dev.kvserver.api.KvOptions;
 
 /**
- * The options for the pings that the server and its clients send on HTTP/2 connections.
- * All durations are at most 100 years. <pre>{@code
+ * The options for the pings that the server and its clients send on HTTP/2 connections,
+ * and for how long these connections may last. All durations are at most 100 years.
+ * <pre>{@code
  * KeepaliveOptions.builder().permitTime(Duration.ofSeconds(1)).build();
  * }</pre>
  */
@@ -29,6 +30,9 @@ public final class KeepaliveOptions extends KvOptions<KeepaliveOptions.Builder> 
 		OptionValues.notNegative(permitTime(), "keepalive.permitTime");
 		OptionValues.notNegative(time(), "keepalive.time");
 		OptionValues.positive(timeout(), "keepalive.timeout");
+		OptionValues.notNegative(connectionMaxAge(), "keepalive.connectionMaxAge");
+		OptionValues.notNegative(connectionGracePeriod(), "keepalive.connectionGracePeriod");
+		OptionValues.notNegative(connectionMaxIdleTime(), "keepalive.connectionMaxIdleTime");
 	}
 
 	/** Returns a builder with the defaults. */
@@ -65,6 +69,31 @@ public final class KeepaliveOptions extends KvOptions<KeepaliveOptions.Builder> 
 		return this.values.timeout;
 	}
 
+	/**
+	 * How long a connection may exist before the server asks its client to use a new one;
+	 * 0, the default, for no limit. The time of each connection varies by up to 10 %.
+	 */
+	public Duration connectionMaxAge() {
+		return this.values.connectionMaxAge;
+	}
+
+	/**
+	 * How long calls may continue on a connection that has reached its
+	 * {@link #connectionMaxAge()}, before the server closes it. Default 30 seconds; with
+	 * 0, the calls end at once.
+	 */
+	public Duration connectionGracePeriod() {
+		return this.values.connectionGracePeriod;
+	}
+
+	/**
+	 * How long a connection may have no call before the server closes it; 0, the default,
+	 * for no limit. Pings do not count as calls.
+	 */
+	public Duration connectionMaxIdleTime() {
+		return this.values.connectionMaxIdleTime;
+	}
+
 	/** Returns all settings for a report, each under the name of its accessor. */
 	public Map<String, Object> toMap() {
 		Map<String, Object> settings = new LinkedHashMap<>();
@@ -77,7 +106,8 @@ public final class KeepaliveOptions extends KvOptions<KeepaliveOptions.Builder> 
 	@Override
 	protected List<?> namesAndValues() {
 		return Arrays.asList("permitTime", permitTime(), "permitWithoutCalls", permitWithoutCalls(), "time", time(),
-				"timeout", timeout());
+				"timeout", timeout(), "connectionMaxAge", connectionMaxAge(), "connectionGracePeriod",
+				connectionGracePeriod(), "connectionMaxIdleTime", connectionMaxIdleTime());
 	}
 
 	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
@@ -90,6 +120,12 @@ public final class KeepaliveOptions extends KvOptions<KeepaliveOptions.Builder> 
 		private Duration time = Duration.ofHours(2);
 
 		private Duration timeout = Duration.ofSeconds(20);
+
+		private Duration connectionMaxAge = Duration.ZERO;
+
+		private Duration connectionGracePeriod = Duration.ofSeconds(30);
+
+		private Duration connectionMaxIdleTime = Duration.ZERO;
 
 		private Builder() {
 		}
@@ -115,6 +151,24 @@ public final class KeepaliveOptions extends KvOptions<KeepaliveOptions.Builder> 
 		/** Sets {@link KeepaliveOptions#timeout()}. */
 		public Builder timeout(Duration value) {
 			this.timeout = value;
+			return this;
+		}
+
+		/** Sets {@link KeepaliveOptions#connectionMaxAge()}. */
+		public Builder connectionMaxAge(Duration value) {
+			this.connectionMaxAge = value;
+			return this;
+		}
+
+		/** Sets {@link KeepaliveOptions#connectionGracePeriod()}. */
+		public Builder connectionGracePeriod(Duration value) {
+			this.connectionGracePeriod = value;
+			return this;
+		}
+
+		/** Sets {@link KeepaliveOptions#connectionMaxIdleTime()}. */
+		public Builder connectionMaxIdleTime(Duration value) {
+			this.connectionMaxIdleTime = value;
 			return this;
 		}
 

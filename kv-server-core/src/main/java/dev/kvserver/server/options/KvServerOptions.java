@@ -30,7 +30,7 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 		Checks.require(inProcessName() == null || !inProcessName().isBlank(), "inProcessName", inProcessName(),
 				"not empty");
 		Checks.require(
-				inProcessName() != null
+				inProcessName() != null || port().servesOnlyMetrics()
 						|| port().listenAddresses().stream().anyMatch((address) -> address.serves() == Serves.ALL),
 				"addresses", port().listenAddresses(), "at least one for gRPC");
 		PeerOptions peers = cluster().peers();

@@ -261,6 +261,15 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 	}
 
 	/**
+	 * Whether the port has addresses, and all of them only serve metrics and health.
+	 * @return {@code true} if the port serves no data
+	 */
+	public boolean servesOnlyMetrics() {
+		return !listenAddresses().isEmpty()
+				&& listenAddresses().stream().allMatch((address) -> address.serves() == Serves.METRICS);
+	}
+
+	/**
 	 * The size of the largest gRPC message.
 	 * @return bytes
 	 */

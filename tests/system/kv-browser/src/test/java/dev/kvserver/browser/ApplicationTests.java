@@ -184,12 +184,16 @@ class ApplicationTests {
 		try (ConfigurableApplicationContext shop = start("kv.server.store.data-dir=" + directory,
 				"kv.server.interceptors.audit=true", "kv.server.interceptors.read-only=true",
 				"kv.server.grpc.keepalive.permit.time=500ms", "kv.server.grpc.keepalive.time=0",
+				"kv.server.grpc.keepalive.connection.max-age=1h",
+				"kv.server.grpc.keepalive.connection.max-idle-time=2h",
 				"kv.server.grpc.keepalive.permit.without-calls=false"); Tab other = open(shop)) {
 			Locator settings = other.logIn("alice").find(".settings dd");
 			expect(settings.nth(0)).hasText("RocksDB" + directory);
 			expect(settings.nth(1)).hasText(Pattern.compile("^audit → .+ → read-only$"));
 			expect(settings.nth(2))
-				.hasText("Clients may ping every 500 ms, but only during a call. The server sends no pings.");
+				.hasText("Clients may ping every 500 ms, but only during a call. The server sends no pings. "
+						+ "Clients reconnect after about 1 h, and their calls get 30 s to finish. "
+						+ "A connection without calls is closed after 2 h.");
 		}
 	}
 

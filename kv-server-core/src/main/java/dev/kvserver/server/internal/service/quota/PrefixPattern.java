@@ -8,7 +8,6 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.browse.FolderReader;
-import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
 import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import org.jspecify.annotations.Nullable;
 
@@ -63,14 +62,14 @@ record PrefixPattern(List<ByteString> literals) {
 			return;
 		}
 		ByteString afterSlash = this.literals.get(nextLiteral).substring(1);
-		KeyIndex key = view.index().liveCursor(range.start()).next();
-		while (key != null && range.isBelowEnd(key.key())) {
-			KeyRange child = FolderReader.childOf(key.key(), start.size(), new byte[] { SLASH });
+		byte[] key = view.firstKey(range);
+		while (key != null) {
+			KeyRange child = FolderReader.childOf(key, start.size(), new byte[] { SLASH });
 			if (!child.isSingle()) {
 				forEachMatch(view, Bytes.wrap(child.start()).concat(afterSlash), nextLiteral + 1, visitor);
 			}
 			byte[] end = child.end();
-			key = (end != null) ? view.index().liveCursor(end).next() : null;
+			key = (end != null) ? view.firstKey(range.from(end)) : null;
 		}
 	}
 

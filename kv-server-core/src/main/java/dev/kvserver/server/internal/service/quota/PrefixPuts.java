@@ -58,7 +58,7 @@ final class PrefixPuts {
 	}
 
 	private static boolean hasLease(StoreView view, ByteString key) {
-		KeyIndex stored = view.index().getLive(Bytes.of(key));
+		KeyIndex stored = view.find(Bytes.of(key));
 		return stored != null && stored.lease() != 0;
 	}
 
@@ -107,7 +107,7 @@ final class PrefixPuts {
 	long growthBytes(StoreView view) {
 		long growth = 0;
 		for (Map.Entry<ByteString, Long> put : this.bytesByKey.entrySet()) {
-			KeyIndex stored = view.index().getLive(Bytes.of(put.getKey()));
+			KeyIndex stored = view.find(Bytes.of(put.getKey()));
 			long storedBytes = (stored != null) ? PrefixQuotas.BYTES_PER_KEY + stored.dataBytes() : 0;
 			growth += Math.max(0, put.getValue() - storedBytes);
 		}

@@ -16,7 +16,6 @@ import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
-import dev.kvserver.server.internal.store.mvcc.index.TreeIndex;
 import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import dev.kvserver.server.internal.store.mvcc.view.TxnRead;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
@@ -116,8 +115,7 @@ public final class PrefixQuotas {
 	/** Returns what the keys with a prefix count against its quota. */
 	static long usedBytes(StoreView view, ByteString prefix) {
 		KeyRange range = KeyRange.prefix(Bytes.of(prefix));
-		TreeIndex.Extent extent = view.index().extent(range.start(), range.end(), Integer.MAX_VALUE);
-		return extent.bytes() + extent.keys() * BYTES_PER_KEY;
+		return view.dataBytes(range) + view.count(range) * BYTES_PER_KEY;
 	}
 
 	/** Visits each prefix that has a quota and keys. Can block on the disk. */

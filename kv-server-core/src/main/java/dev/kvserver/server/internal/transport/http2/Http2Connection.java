@@ -97,6 +97,8 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
 	private final Watchdog watchdog;
 
+	private final ConnectionLifetime lifetime;
+
 	/** Input that was read and not processed yet. */
 	private byte[] rest = NONE;
 
@@ -111,6 +113,9 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 	private boolean acknowledged;
 
 	private boolean draining;
+
+	/** The text of both GOAWAY frames of a graceful shutdown. */
+	private String drainReason = "";
 
 	private boolean stopped;
 
@@ -134,6 +139,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		this.pings = new PingPolicy(limits);
 		this.guard = new FloodGuard(this, limits);
 		this.watchdog = new Watchdog(this, limits);
+		this.lifetime = new ConnectionLifetime(this, limits);
 	}
 
 	Http2Worker worker() {
@@ -234,6 +240,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		this.output = new Http2Output(this, added, this.worker);
 		writeSettings();
 		this.watchdog.begin();
+		this.lifetime.begin();
 
 	}
 
@@ -459,9 +466,15 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 	 * without losing a request.
 	 */
 	void drain() {
-		if (!this.draining && !this.over) {
+		drain("");
+	}
+
+	/** Like {@link #drain()}, with a reason that the client can log. */
+	void drain(String reason) {
+		if (!this.draining && !this.stopped && !this.over) {
 			this.draining = true;
-			goAway(Integer.MAX_VALUE, Http2Error.NO_ERROR, "");
+			this.drainReason = reason;
+			goAway(Integer.MAX_VALUE, Http2Error.NO_ERROR, reason);
 			writePing(DRAIN_PING);
 			this.watchdog.endLater(this::stop, this.limits.keepAliveTimeoutNanos());
 		}
@@ -472,12 +485,25 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		if (!this.stopped && !this.over) {
 			this.stopped = true;
 			this.streams.stop();
-			goAway(this.streams.lastId(), Http2Error.NO_ERROR, "");
+			goAway(this.streams.lastId(), Http2Error.NO_ERROR, this.drainReason);
+			this.lifetime.onStopped();
 			onStreamEnd();
 		}
 	}
 
+	boolean isStopped() {
+		return this.stopped;
+	}
+
+	/** Ends a graceful shutdown without waiting any longer for its streams. */
+	void endGracePeriod() {
+		if (!this.over) {
+			end();
+		}
+	}
+
 	void onStreamEnd() {
+		this.lifetime.onStreamEnd();
 		if (this.stopped && !this.over && this.streams.count() == 0) {
 			end();
 		}
@@ -540,6 +566,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		output().close();
 
 		this.watchdog.close();
+		this.lifetime.close();
 	}
 
 	@Override

@@ -17,10 +17,13 @@ package dev.kvserver.server.internal.transport.http2;
  * @param keepAliveNanos how long a connection may go without input before the server
  * sends a ping, or 0 to disable these pings
  * @param keepAliveTimeoutNanos how long the server waits for the response to a ping
+ * @param maxAgeNanos how long a connection may exist, 0 for no limit
+ * @param graceNanos how long streams may continue after that
+ * @param maxIdleNanos how long a connection may have no stream, 0 for no limit
  * @param handshakeNanos how long a client may take to send its settings
  * @param memory the memory that all connections share
  */
 public record Http2Limits(int windowBytes, int maxHeaderBytes, int maxStreams, int maxResets, boolean peerPort,
 		long minPingNanos, boolean pingsWithoutStream, long keepAliveNanos, long keepAliveTimeoutNanos,
-		long handshakeNanos, Http2Memory memory) {
+		long maxAgeNanos, long graceNanos, long maxIdleNanos, long handshakeNanos, Http2Memory memory) {
 }

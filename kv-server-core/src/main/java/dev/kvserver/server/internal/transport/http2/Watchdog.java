@@ -215,7 +215,7 @@ final class Watchdog {
 		cancel(this.end);
 	}
 
-	private static void cancel(@Nullable Future<?> check) {
+	static void cancel(@Nullable Future<?> check) {
 		if (check != null) {
 			check.cancel(false);
 		}

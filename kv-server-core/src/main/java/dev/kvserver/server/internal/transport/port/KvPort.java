@@ -15,6 +15,7 @@ import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.http2.Http2Limits;
 import dev.kvserver.server.internal.transport.http2.Http2Memory;
+import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
@@ -220,10 +221,12 @@ public final class KvPort implements AutoCloseable {
 
 	private Http2Limits limits() {
 		PortOptions set = this.options;
+		KeepaliveOptions keepalive = set.keepalive();
 		return new Http2Limits(set.windowBytes(), set.maxMetadataBytes(), set.maxConcurrentStreams(), set.maxResets(),
-				this.use == PortRole.PEERS, set.keepalive().permitTime().toNanos(),
-				set.keepalive().permitWithoutCalls(), set.keepalive().time().toNanos(),
-				set.keepalive().timeout().toNanos(), set.handshakeTimeout().toNanos(), this.memory);
+				this.use == PortRole.PEERS, keepalive.permitTime().toNanos(), keepalive.permitWithoutCalls(),
+				keepalive.time().toNanos(), keepalive.timeout().toNanos(), keepalive.connectionMaxAge().toNanos(),
+				keepalive.connectionGracePeriod().toNanos(), keepalive.connectionMaxIdleTime().toNanos(),
+				set.handshakeTimeout().toNanos(), this.memory);
 	}
 
 	private @Nullable PortTls tls() {

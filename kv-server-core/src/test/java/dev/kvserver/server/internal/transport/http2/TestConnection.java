@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.transport.http2;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -40,10 +41,15 @@ final class TestConnection {
 	}
 
 	TestConnection(Streams made, long maxKeptBytes) {
+		this(made, maxKeptBytes, Duration.ZERO, Duration.ZERO);
+	}
+
+	TestConnection(Streams made, long maxKeptBytes, Duration maxAge, Duration maxIdle) {
 		this.memoryLimiter = new ClientMemoryLimiter(maxKeptBytes, 0, () -> false);
 		this.channel.freezeTime();
 		long second = TimeUnit.SECONDS.toNanos(1);
-		Http2Limits limits = new Http2Limits(1 << 20, 1 << 16, 0, 0, false, 0, true, 0, second, second,
+		Http2Limits limits = new Http2Limits(1 << 20, 1 << 16, 0, 0, false, 0, true, 0, second, maxAge.toNanos(),
+				30 * second, maxIdle.toNanos(), second,
 				Http2Memory.of(this.memory, this.memory.maxBytes(), MEMORY_BYTES));
 		this.connection = new Http2Connection(new Http2Worker(this.channel.eventLoop(), this.memory), limits,
 				(connection, id, head, timeout) -> {

@@ -10,6 +10,7 @@ import dev.kvserver.spring.boot.server.internal.grpc.EtcdCallExecutor;
 import dev.kvserver.spring.boot.server.internal.grpc.EtcdServiceConfigurer;
 import dev.kvserver.spring.boot.server.internal.grpc.EtcdServices;
 import dev.kvserver.spring.boot.server.internal.grpc.ExposedServices;
+import dev.kvserver.spring.boot.server.internal.grpc.ReloadingBundleInstaller;
 import dev.kvserver.spring.boot.server.internal.grpc.ServletGrpcServer;
 import dev.kvserver.spring.boot.server.internal.grpc.SpringGrpcServer;
 import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
@@ -17,6 +18,7 @@ import dev.kvserver.spring.boot.server.internal.ports.ServedAddresses;
 import io.grpc.ServerBuilder;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -24,6 +26,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.grpc.server.autoconfigure.GrpcServerExecutorProvider;
+import org.springframework.boot.grpc.server.autoconfigure.GrpcServerProperties;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -33,6 +36,7 @@ import org.springframework.context.annotation.ProxyType;
 import org.springframework.context.annotation.Proxyable;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
+import org.springframework.core.env.Environment;
 import org.springframework.grpc.server.GlobalServerInterceptor;
 import org.springframework.grpc.server.service.DefaultGrpcServiceConfigurer;
 import org.springframework.grpc.server.service.GrpcServiceConfigurer;
@@ -62,8 +66,8 @@ public final class KvApplicationGrpcServerAutoConfiguration {
 	@DependsOn("kvInterceptorChain")
 	@ConditionalOnMissingBean
 	ExposedServices kvExposedServices(KvServer server, EtcdServices services, ServedAddresses addresses,
-			ProtectionCheck protection, ObjectProvider<ApplicationServer> servers) {
-		return new ExposedServices(server, services, addresses, protection, servers);
+			ProtectionCheck protection, ObjectProvider<ApplicationServer> servers, Environment environment) {
+		return new ExposedServices(server, services, addresses, protection, servers, environment);
 	}
 
 	@Configuration(proxyBeanMethods = false)
@@ -88,6 +92,18 @@ public final class KvApplicationGrpcServerAutoConfiguration {
 		@ConditionalOnMissingBean(name = BuiltInInterceptors.LOGIN_LIMIT_BEAN)
 		@Nullable ServerInterceptor kvLoginLimitInterceptor(@Nullable KvLoginLimit logins) {
 			return (logins != null) ? BuiltInInterceptors.beginningOf(logins) : null;
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(GrpcServerProperties.class)
+	static class ReloadingBundleConfiguration {
+
+		@Bean
+		@ConditionalOnMissingBean
+		static ReloadingBundleInstaller kvReloadingBundleInstaller(BeanFactory beans) {
+			return new ReloadingBundleInstaller(beans);
 		}
 
 	}

@@ -52,7 +52,8 @@ import org.springframework.context.annotation.ImportRuntimeHints;
 @ImportRuntimeHints(ServerRuntimeHints.class)
 @Import({ KvBindHandler.Advisor.class, KvStoreConfiguration.class, KvInterceptorsConfiguration.class,
 		KvKeepaliveConfiguration.class, KvGrpcServicesConfiguration.class, KvEmbeddedClientConfiguration.class,
-		KvClusterConfiguration.class, KvTlsReloadConfiguration.class, KvDiagnosticsConfiguration.class })
+		KvClusterConfiguration.class, KvTlsReloadConfiguration.class, KvMetricsPortConfiguration.class,
+		KvDiagnosticsConfiguration.class })
 public final class KvServerAutoConfiguration {
 
 	@Bean

@@ -170,7 +170,7 @@ public class GrpcProperties {
 	}
 
 	/**
-	 * Keepalive pings.
+	 * Keepalive pings, and the lifetime of connections.
 	 */
 	public static class Keepalive {
 
@@ -187,6 +187,12 @@ public class GrpcProperties {
 		private Duration timeout = Duration.ofSeconds(20);
 
 		private final Permit permit = new Permit();
+
+		private final Connection connection = new Connection();
+
+		public Connection getConnection() {
+			return this.connection;
+		}
 
 		public Permit getPermit() {
 			return this.permit;
@@ -214,8 +220,61 @@ public class GrpcProperties {
 				.set("permit.without-calls", this.permit.withoutCalls, KeepaliveOptions.Builder::permitWithoutCalls)
 				.set("time", this.time, KeepaliveOptions.Builder::time)
 				.set("timeout", this.timeout, KeepaliveOptions.Builder::timeout)
+				.set("connection.max-age", this.connection.maxAge, KeepaliveOptions.Builder::connectionMaxAge)
+				.set("connection.grace-period", this.connection.gracePeriod,
+						KeepaliveOptions.Builder::connectionGracePeriod)
+				.set("connection.max-idle-time", this.connection.maxIdleTime,
+						KeepaliveOptions.Builder::connectionMaxIdleTime)
 				.get()
 				.build();
+		}
+
+		/**
+		 * How long the connections of the client port may last.
+		 */
+		public static class Connection {
+
+			/**
+			 * Time after which a client is asked to use a new connection, plus or minus
+			 * 10%. Unlimited when 0.
+			 */
+			private Duration maxAge = Duration.ZERO;
+
+			/**
+			 * Time for which calls may continue on a connection that has reached its
+			 * maximum age.
+			 */
+			private Duration gracePeriod = Duration.ofSeconds(30);
+
+			/**
+			 * Time without calls after which a connection is closed. Unlimited when 0.
+			 */
+			private Duration maxIdleTime = Duration.ZERO;
+
+			public Duration getMaxAge() {
+				return this.maxAge;
+			}
+
+			public void setMaxAge(Duration maxAge) {
+				this.maxAge = maxAge;
+			}
+
+			public Duration getGracePeriod() {
+				return this.gracePeriod;
+			}
+
+			public void setGracePeriod(Duration gracePeriod) {
+				this.gracePeriod = gracePeriod;
+			}
+
+			public Duration getMaxIdleTime() {
+				return this.maxIdleTime;
+			}
+
+			public void setMaxIdleTime(Duration maxIdleTime) {
+				this.maxIdleTime = maxIdleTime;
+			}
+
 		}
 
 		/**

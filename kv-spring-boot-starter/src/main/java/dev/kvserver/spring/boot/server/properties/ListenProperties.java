@@ -52,7 +52,8 @@ public class ListenProperties {
 
 	/**
 	 * Additional addresses that serve metrics and health only (etcd:
-	 * --listen-metrics-urls).
+	 * --listen-metrics-urls). They are also opened if 'kv.server.listen.enabled' is
+	 * false.
 	 */
 	@Setting(Treatment.ORDINARY)
 	private List<String> metricsAddresses = new ArrayList<>();
@@ -120,7 +121,9 @@ public class ListenProperties {
 		List<PortAddress> all = new ArrayList<>(
 				ListenUrl.addresses(PREFIX + ".addresses", this.addresses, Serves.ALL, tls));
 		all.addAll(ListenUrl.addresses(PREFIX + ".http-addresses", this.httpAddresses, Serves.HTTP, tls));
-		all.addAll(ListenUrl.addresses(PREFIX + ".metrics-addresses", this.metricsAddresses, Serves.METRICS, tls));
+		List<PortAddress> metrics = ListenUrl.addresses(PREFIX + ".metrics-addresses", this.metricsAddresses,
+				Serves.METRICS, tls);
+		all.addAll(metrics);
 		PortOptions before = port.listenAddresses(all).build();
 		KvServerOptions known = OptionsMapper.of(PREFIX, server)
 			.set("addresses", this.addresses, (options, any) -> options.port(before))
@@ -128,8 +131,8 @@ public class ListenProperties {
 			.get()
 			.build();
 		OptionsMapper.of(PREFIX, port).set("max-connections", this.maxConnections, PortOptions.Builder::maxConnections);
-		if (!this.enabled && known.inProcessName() != null) {
-			port.listenAddresses(List.of());
+		if (!this.enabled && (known.inProcessName() != null || !metrics.isEmpty())) {
+			port.listenAddresses(metrics);
 		}
 	}
 

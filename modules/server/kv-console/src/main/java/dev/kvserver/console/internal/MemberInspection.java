@@ -178,6 +178,10 @@ final class MemberInspection {
 			.setKeepalivePermitWithoutStream(keepalive.permitWithoutCalls())
 			.setKeepaliveIntervalMillis(keepalive.time().toMillis())
 			.setKeepaliveTimeoutMillis(keepalive.timeout().toMillis())
+			.setConnectionMaxAgeMillis(keepalive.connectionMaxAge().toMillis())
+			.setConnectionGraceMillis(
+					keepalive.connectionMaxAge().isZero() ? 0 : keepalive.connectionGracePeriod().toMillis())
+			.setConnectionMaxIdleMillis(keepalive.connectionMaxIdleTime().toMillis())
 			.build();
 	}
 

@@ -180,6 +180,17 @@ public final class StoreView {
 		return (found != null) ? found.key() : key;
 	}
 
+	/** Returns the latest state of a key, or {@code null} if the key does not exist. */
+	public @Nullable KeyIndex find(byte[] key) {
+		return this.index.getLive(key);
+	}
+
+	/** Returns the first existing key of a range, or {@code null} if it has none. */
+	public byte @Nullable [] firstKey(KeyRange range) {
+		KeyIndex first = this.index.liveCursor(range.start()).next();
+		return (first != null && range.contains(first.key())) ? first.key() : null;
+	}
+
 	public TreeIndex index() {
 		return this.index;
 	}

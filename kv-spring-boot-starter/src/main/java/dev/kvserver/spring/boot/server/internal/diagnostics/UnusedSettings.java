@@ -30,16 +30,17 @@ public final class UnusedSettings {
 	private static final List<String> SPRING_SERVER_PROPERTIES = below("spring.grpc.server.", "port", "address", "ssl",
 			"keepalive", "inbound", "shutdown", "netty", "inprocess", "reflection");
 
-	private static final List<String> CLIENT_PORT_PROPERTIES = below("kv.", "console", "server.http", "server.v2",
-			"server.listen.addresses", "server.listen.http-addresses", "server.listen.metrics-addresses",
-			"server.listen.max-connections", "server.grpc.keepalive.time", "server.grpc.keepalive.timeout",
-			"server.grpc.max-concurrent-streams", "server.grpc.max-metadata-size", "server.grpc.max-resets",
-			"server.grpc.transport", "server.grpc.event-loop-threads");
+	private static final List<String> CLIENT_PORT_PROPERTIES = below("kv.", "console", "server.v2",
+			"server.listen.addresses", "server.listen.http-addresses", "server.grpc.max-concurrent-streams",
+			"server.grpc.max-metadata-size", "server.grpc.max-resets");
+
+	private static final List<String> ALSO_ON_METRICS_PORT = below("kv.server.", "http", "listen.max-connections",
+			"grpc.transport", "grpc.event-loop-threads");
 
 	private static final List<String> ALSO_IN_PROCESS = below("kv.server.grpc.", "services", "reflection");
 
 	private static final List<String> ALSO_ON_OTHER_SERVERS = below("kv.server.grpc.keepalive.", "permit.time",
-			"permit.without-calls");
+			"permit.without-calls", "time", "timeout", "connection");
 
 	private static final Log logger = LogFactory.getLog(UnusedSettings.class);
 
@@ -62,7 +63,11 @@ public final class UnusedSettings {
 							+ "see docs/embed/grpc-server.md");
 		}
 		if (!properties.getListen().isEnabled()) {
-			List<String> unused = new ArrayList<>(CLIENT_PORT_PROPERTIES);
+			List<String> unused = new ArrayList<>();
+			if (properties.getListen().getMetricsAddresses().isEmpty()) {
+				unused.addAll(ALSO_ON_METRICS_PORT);
+			}
+			unused.addAll(CLIENT_PORT_PROPERTIES);
 			if (!properties.getInProcess().isEnabled()) {
 				unused.addAll(ALSO_IN_PROCESS);
 			}

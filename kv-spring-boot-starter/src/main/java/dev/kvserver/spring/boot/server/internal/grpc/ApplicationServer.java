@@ -1,5 +1,7 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
+import java.time.Duration;
+
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.spring.boot.server.internal.ports.PortProtection;
 import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
@@ -39,11 +41,31 @@ public interface ApplicationServer {
 	}
 
 	/**
-	 * Configures the server to accept the pings that the policy allows, unless the
+	 * Configures the server to send and to accept pings as the policy says, unless the
 	 * application has its own ping settings. Called before the server is built, and only
 	 * if the server {@linkplain #listens() listens}.
 	 */
 	void permitPings(KeepaliveOptions policy);
+
+	/**
+	 * Returns the server's property for the maximum age of a connection, if it has one.
+	 */
+	default @Nullable String maxAgeProperty() {
+		return null;
+	}
+
+	/** Returns the server's property for the maximum idle time, if it has one. */
+	default @Nullable String maxIdleTimeProperty() {
+		return null;
+	}
+
+	/**
+	 * Returns the time between the server's pings for grpc-java, which rejects 0, and
+	 * sends no pings from 1,000 days on.
+	 */
+	static Duration pingTime(KeepaliveOptions policy) {
+		return policy.time().isZero() ? Duration.ofDays(1_000) : policy.time();
+	}
 
 	/** Returns the maximum inbound message size according to the server's properties. */
 	DataSize maxMessageSize();

@@ -140,12 +140,33 @@ public final class DevhGrpcServer implements ApplicationServer {
 	public void permitPings(KeepaliveOptions policy) {
 		Environment environment = this.context.getEnvironment();
 		GrpcServerProperties properties = this.context.getBean(GrpcServerProperties.class);
+		if (!environment.containsProperty("grpc.server.keep-alive-time")) {
+			properties.setKeepAliveTime(ApplicationServer.pingTime(policy));
+			// That starter's in-process server fails if pings are enabled.
+			if (!environment.containsProperty("grpc.server.enable-keep-alive")
+					&& properties.getInProcessName() == null) {
+				properties.setEnableKeepAlive(true);
+			}
+		}
+		if (!environment.containsProperty("grpc.server.keep-alive-timeout")) {
+			properties.setKeepAliveTimeout(policy.timeout());
+		}
 		if (!environment.containsProperty("grpc.server.permit-keep-alive-time")) {
 			properties.setPermitKeepAliveTime(policy.permitTime());
 		}
 		if (!environment.containsProperty("grpc.server.permit-keep-alive-without-calls")) {
 			properties.setPermitKeepAliveWithoutCalls(policy.permitWithoutCalls());
 		}
+	}
+
+	@Override
+	public String maxAgeProperty() {
+		return "grpc.server.max-connection-age";
+	}
+
+	@Override
+	public String maxIdleTimeProperty() {
+		return "grpc.server.max-connection-idle";
 	}
 
 	@EventListener

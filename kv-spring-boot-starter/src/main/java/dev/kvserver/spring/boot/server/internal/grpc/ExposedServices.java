@@ -1,11 +1,13 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.List;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.AuthDeclaration;
+import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.internal.support.TrainingRun;
@@ -16,9 +18,11 @@ import io.grpc.Server;
 import io.grpc.inprocess.InProcessSocketAddress;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.ApplicationContext;
+import org.springframework.core.env.Environment;
 
 /**
  * Manages etcd's services on the application's gRPC servers. Prepares each
@@ -39,15 +43,18 @@ public final class ExposedServices implements SmartInitializingSingleton {
 
 	private final ObjectProvider<ApplicationServer> servers;
 
+	private final Environment environment;
+
 	private volatile boolean served;
 
 	public ExposedServices(KvServer server, EtcdServices services, ServedAddresses addresses,
-			ProtectionCheck protection, ObjectProvider<ApplicationServer> servers) {
+			ProtectionCheck protection, ObjectProvider<ApplicationServer> servers, Environment environment) {
 		this.server = server;
 		this.services = services;
 		this.addresses = addresses;
 		this.protection = protection;
 		this.servers = servers;
+		this.environment = environment;
 	}
 
 	/** Whether a context exposes the services. Creates no bean. */
@@ -68,10 +75,25 @@ public final class ExposedServices implements SmartInitializingSingleton {
 		if (!TrainingRun.isActive()) {
 			requireAddressOrLogin(kind);
 		}
-		kind.permitPings(port.keepalive());
+		KeepaliveOptions keepalive = port.keepalive();
+		kind.permitPings(keepalive);
+		warnIfOnlyOursIsSet(kind, "max-age", keepalive.connectionMaxAge(), kind.maxAgeProperty());
+		warnIfOnlyOursIsSet(kind, "max-idle-time", keepalive.connectionMaxIdleTime(), kind.maxIdleTimeProperty());
 		if (port.maxRequestBytes() > kind.maxMessageSize().toBytes()) {
 			logger.warn("'kv.server.grpc.max-request-size' has no effect on " + kind.name()
 					+ ", whose limit for inbound messages is only " + kind.maxMessageSize());
+		}
+	}
+
+	/**
+	 * These limits are not passed on, since they would affect the application's own
+	 * clients.
+	 */
+	private void warnIfOnlyOursIsSet(ApplicationServer kind, String limit, Duration ours, @Nullable String theirs) {
+		if (ours.isPositive() && (theirs == null || !this.environment.containsProperty(theirs))) {
+			logger.warn("'kv.server.grpc.keepalive.connection." + limit + "' has no effect on " + kind.name()
+					+ ((theirs != null) ? ". To limit all connections of that server, "
+							+ "including those of your own services, set '" + theirs + "'" : ""));
 		}
 	}
 

@@ -27,7 +27,9 @@ import org.springframework.util.unit.DataSize;
 @ConditionalOnClass(GrpcServerProperties.class)
 public final class SpringGrpcServer implements ApplicationServer {
 
-	private static final String PERMIT = "spring.grpc.server.keepalive.permit.";
+	private static final String KEEPALIVE = "spring.grpc.server.keepalive.";
+
+	private static final String PERMIT = KEEPALIVE + "permit.";
 
 	private static final String REMEDY = "Set 'spring.grpc.server.ssl.bundle' to the bundle of the client port, and "
 			+ "for client certificates 'spring.grpc.server.ssl.client-auth=require'.";
@@ -99,13 +101,30 @@ public final class SpringGrpcServer implements ApplicationServer {
 	@Override
 	public void permitPings(KeepaliveOptions policy) {
 		Environment environment = this.context.getEnvironment();
-		GrpcServerProperties.Keepalive.Permit permit = properties().getKeepalive().getPermit();
+		GrpcServerProperties.Keepalive keepalive = properties().getKeepalive();
+		if (!environment.containsProperty(KEEPALIVE + "time")) {
+			keepalive.setTime(ApplicationServer.pingTime(policy));
+		}
+		if (!environment.containsProperty(KEEPALIVE + "timeout")) {
+			keepalive.setTimeout(policy.timeout());
+		}
+		GrpcServerProperties.Keepalive.Permit permit = keepalive.getPermit();
 		if (!environment.containsProperty(PERMIT + "time")) {
 			permit.setTime(policy.permitTime());
 		}
 		if (!environment.containsProperty(PERMIT + "without-calls")) {
 			permit.setWithoutCalls(policy.permitWithoutCalls());
 		}
+	}
+
+	@Override
+	public String maxAgeProperty() {
+		return KEEPALIVE + "connection.max-age";
+	}
+
+	@Override
+	public String maxIdleTimeProperty() {
+		return KEEPALIVE + "connection.max-idle-time";
 	}
 
 	private GrpcServerProperties properties() {

@@ -126,7 +126,7 @@ public final class PodDefaults {
 			if (server.getName() == null) {
 				name(server, cluster);
 			}
-			if (server.getListen().getMetricsAddresses().isEmpty()) {
+			if (server.getListen().isEnabled() && server.getListen().getMetricsAddresses().isEmpty()) {
 				server.getListen().setMetricsAddresses(List.of(PROBES));
 			}
 		}

@@ -76,8 +76,10 @@ class KvServerEndpointAutoConfigurationTests {
 			.run((context) -> {
 				KvReport report = context.getBean(KvServerEndpoint.class).kv();
 				assertThat(report.store()).isEqualTo(new KvReport.Store("rocksdb", directory.toString(), null));
-				assertThat(report.keepalive()).isEqualTo(Map.of("permitTime", Duration.ofSeconds(5),
-						"permitWithoutCalls", true, "time", Duration.ofMinutes(7), "timeout", Duration.ofSeconds(20)));
+				assertThat(report.keepalive())
+					.isEqualTo(Map.of("permitTime", Duration.ofSeconds(5), "permitWithoutCalls", true, "time",
+							Duration.ofMinutes(7), "timeout", Duration.ofSeconds(20), "connectionMaxAge", Duration.ZERO,
+							"connectionGracePeriod", Duration.ofSeconds(30), "connectionMaxIdleTime", Duration.ZERO));
 			});
 	}
 

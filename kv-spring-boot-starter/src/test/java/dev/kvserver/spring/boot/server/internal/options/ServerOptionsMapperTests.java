@@ -147,6 +147,12 @@ class ServerOptionsMapperTests {
 						port((port) -> port.keepalive().permitTime())),
 				new Case("grpc.keepalive.permit.without-calls", "false", false,
 						port((port) -> port.keepalive().permitWithoutCalls())),
+				new Case("grpc.keepalive.connection.max-age", "7m", Duration.ofMinutes(7),
+						port((port) -> port.keepalive().connectionMaxAge())),
+				new Case("grpc.keepalive.connection.grace-period", "7m", Duration.ofMinutes(7),
+						port((port) -> port.keepalive().connectionGracePeriod())),
+				new Case("grpc.keepalive.connection.max-idle-time", "7m", Duration.ofMinutes(7),
+						port((port) -> port.keepalive().connectionMaxIdleTime())),
 				new Case("grpc.keepalive.time", "60s", Duration.ofMinutes(1), port((port) -> port.keepalive().time())),
 				new Case("grpc.keepalive.timeout", "9s", Duration.ofSeconds(9),
 						port((port) -> port.keepalive().timeout())));
@@ -334,10 +340,12 @@ class ServerOptionsMapperTests {
 	}
 
 	@Test
-	void onlyTheInProcessServerIsUsedWithoutThePort() {
+	void onlyTheInProcessServerAndTheMetricsAreUsedWithoutThePort() {
 		KvServerOptions options = options(Map.of("in-process.enabled", "true", "listen.enabled", "false",
 				"listen.http-addresses", "127.0.0.1:0", "listen.metrics-addresses", "127.0.0.1:0"));
-		assertThat(options.port().listenAddresses()).isEmpty();
+		assertThat(options.port().listenAddresses()).extracting(PortAddress::serves).containsExactly(Serves.METRICS);
+		assertThat(options(Map.of("in-process.enabled", "true", "listen.enabled", "false")).port().listenAddresses())
+			.isEmpty();
 	}
 
 	@Test

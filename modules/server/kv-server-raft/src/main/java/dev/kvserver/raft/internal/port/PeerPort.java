@@ -68,7 +68,13 @@ public final class PeerPort implements AutoCloseable {
 		return options.toBuilder()
 			.maxRequestBytes(maxBytes)
 			.windowBytes((int) window)
-			.keepalive(options.keepalive().toBuilder().time(PING_INTERVAL).timeout(HANDSHAKE_TIMEOUT).build())
+			.keepalive(options.keepalive()
+				.toBuilder()
+				.time(PING_INTERVAL)
+				.timeout(HANDSHAKE_TIMEOUT)
+				.connectionMaxAge(Duration.ZERO)
+				.connectionMaxIdleTime(Duration.ZERO)
+				.build())
 			.handshakeTimeout(Collections.max(List.of(options.handshakeTimeout(), HANDSHAKE_TIMEOUT)))
 			.build();
 	}

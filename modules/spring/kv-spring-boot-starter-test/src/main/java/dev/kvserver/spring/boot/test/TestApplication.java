@@ -13,6 +13,8 @@ import dev.kvserver.server.internal.access.KvTestControls;
 import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.access.StoreReset;
 import dev.kvserver.spring.boot.data.KvLocalState;
+import dev.kvserver.spring.boot.server.internal.ports.ServedAddress;
+import dev.kvserver.spring.boot.server.internal.ports.ServedAddresses;
 import dev.kvserver.spring.boot.server.internal.testing.ApplicationRecovery;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
@@ -83,6 +85,21 @@ final class TestApplication {
 	/** Discards the application's local copies of data from the store. */
 	void discardLocalState() {
 		this.beans.getBeanProvider(KvLocalState.class).forEach(KvLocalState::discardLocalState);
+	}
+
+	/** Closes the connections of the application's own servers that serve the store. */
+	void dropConnections() {
+		List<DroppableConnections> droppable = this.beans.getBeanProvider(DroppableConnections.class).stream().toList();
+		ServedAddresses served = this.beans.getBeanProvider(ServedAddresses.class).getIfAvailable();
+		for (ServedAddress address : (served != null) ? served.all() : List.<ServedAddress>of()) {
+			if (!address.server().equals(ServedAddress.CLIENT_PORT)
+					&& droppable.stream().noneMatch((connections) -> connections.covers(address.socket()))) {
+				throw new IllegalStateException("The connections of " + address.server() + " cannot be closed. "
+						+ "That only works on the client port, and on Spring Boot's gRPC server with grpc-netty's "
+						+ "default TCP channels. Use dropStreams() to end the watches and lease renewals instead");
+			}
+		}
+		droppable.forEach(DroppableConnections::drop);
 	}
 
 	private static void awaitBriefly(Stream<CompletableFuture<?>> work) {

@@ -445,10 +445,14 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	}
 
 	/**
-	 * Closes all connections abruptly, as a network failure does. Does not wait for
-	 * clients to reconnect.
+	 * Closes all connections abruptly, as a network failure does. If the application's
+	 * own gRPC server serves the store, that includes all of its connections. Does not
+	 * wait for clients to reconnect.
+	 * @throws IllegalStateException if a server whose connections cannot be closed serves
+	 * the store, such as a servlet container
 	 */
 	public void dropConnections() {
+		this.application.dropConnections();
 		ServerInternals.of(this.server).controls().cutConnections();
 	}
 

@@ -2,25 +2,34 @@ package dev.kvserver.spring.boot.test;
 
 import java.util.List;
 
+import io.grpc.ServerBuilder;
+import io.grpc.netty.NettyServerBuilder;
+
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.spring.boot.connection.KvClientCustomizer;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
+import dev.kvserver.spring.boot.internal.settings.ConditionalOnKvProperty;
 import dev.kvserver.spring.boot.internal.settings.KvBindHandler;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.server.internal.grpc.EtcdServices;
 import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;
 import dev.kvserver.spring.boot.server.internal.testing.IsolationDefaults;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.grpc.server.autoconfigure.GrpcServerProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Primary;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
@@ -83,6 +92,19 @@ public final class TestKvAutoConfiguration {
 	@Order(Ordered.LOWEST_PRECEDENCE)
 	KvClientCustomizer testKvTime(TestKv kv) {
 		return kv::setTime;
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass({ GrpcServerProperties.class, NettyServerBuilder.class })
+	@ConditionalOnKvProperty(name = EtcdServices.EXPOSE)
+	static class GrpcServerConfiguration {
+
+		@Bean
+		<T extends ServerBuilder<T>> GrpcServerConnections<T> testKvGrpcServerConnections(
+				ObjectProvider<GrpcServerProperties> properties) {
+			return new GrpcServerConnections<>(properties.getIfAvailable(GrpcServerProperties::new));
+		}
+
 	}
 
 }

@@ -1,11 +1,18 @@
 package dev.kvserver.spring.boot.test;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -14,11 +21,14 @@ import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.grpc.test.autoconfigure.LocalGrpcServerPort;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
+import org.springframework.grpc.server.ServerBuilderCustomizer;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.TestPropertySource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /** Tests of an application that serves etcd's services on its own gRPC server. */
 @SpringBootTest(classes = ApplicationServerPortTests.Application.class, properties = "spring.config.name=exposing")
@@ -49,6 +59,46 @@ class ApplicationServerPortTests {
 		@Test
 		void portIsFree(@LocalGrpcServerPort int port, @Autowired KvClient client) {
 			assertServesOnAFreePort(port, client);
+		}
+
+		@Test
+		void connectionsOfThatServerAreDropped(@LocalGrpcServerPort int port, @Autowired TestKv kv,
+				@Autowired KvClient client) throws IOException {
+			try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+				socket.setSoTimeout(60_000);
+				assertThat(socket.getInputStream().read()).as("the start of the server's settings").isZero();
+
+				kv.dropConnections();
+
+				assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1))
+					.as("frames before the end")
+					.doesNotContain("app_requested");
+			}
+			assertServesOnAFreePort(port, client);
+		}
+
+	}
+
+	@Nested
+	@AutoConfigureTestKv
+	@Import(OwnChannels.class)
+	@Tag("integration")
+	class WithChannelsOfTheApplication {
+
+		@Test
+		void droppingConnectionsIsRefusedAndDroppingStreamsIsNot(@Autowired TestKv kv) {
+			assertThatIllegalStateException().isThrownBy(kv::dropConnections)
+				.withMessageContainingAll("Spring Boot's gRPC server", "dropStreams()");
+			kv.dropStreams();
+		}
+
+	}
+
+	static class OwnChannels implements ServerBuilderCustomizer<NettyServerBuilder> {
+
+		@Override
+		public void customize(NettyServerBuilder builder) {
+			builder.channelType(NioServerSocketChannel.class);
 		}
 
 	}

@@ -194,12 +194,16 @@ function interceptors(names) {
 function keepalive({
 	keepalive_min_time_millis: minTime, keepalive_permit_without_stream: withoutCall,
 	keepalive_interval_millis: interval, keepalive_timeout_millis: timeout,
+	connection_max_age_millis: maxAge, connection_grace_millis: grace, connection_max_idle_millis: maxIdle,
 }) {
 	const time = (millis = 0) => (millis % 1000 === 0 ? duration(millis / 1000) : `${integer(millis)} ms`);
 	return html`<p>Clients may ping <b>${minTime ? `every ${time(minTime)}` : 'at any rate'}</b>,
 			${withoutCall ? 'also without a call' : 'but only during a call'}.</p>
 		<p>${interval ? html`The server pings after <b>${time(interval)}</b> of silence, and waits
-			<b>${time(timeout)}</b> for the response.` : 'The server sends no pings.'}</p>`;
+			<b>${time(timeout)}</b> for the response.` : 'The server sends no pings.'}</p>
+		${maxAge ? html`<p>Clients reconnect after about <b>${time(maxAge)}</b>, and their calls get
+			<b>${time(grace)}</b> to finish.</p>` : nothing}
+		${maxIdle ? html`<p>A connection without calls is closed after <b>${time(maxIdle)}</b>.</p>` : nothing}`;
 }
 
 function space(resources) {
