@@ -13,6 +13,8 @@ import java.util.TreeMap;
 
 import com.example.parcels.Depot;
 import com.example.parcels.ParcelApplication;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -29,7 +31,7 @@ import static org.mockito.Mockito.verify;
 
 /**
  * The main class of both JVMs. It runs the application on each database whose URL it is
- * given, and then a test of the application. It prints what it sees, in lines that begin
+ * given, and then a test of the application. It logs what it sees, in messages that begin
  * with the kind of the observation.
  */
 final class Observer {
@@ -47,6 +49,8 @@ final class Observer {
 
 	static final String SHUTDOWN = "the shutdown";
 
+	private static final Log logger = LogFactory.getLog(Observer.class);
+
 	private Observer() {
 	}
 
@@ -54,10 +58,10 @@ final class Observer {
 		for (String url : urls) {
 			System.setProperty("spring.datasource.url", url);
 			try (ConfigurableApplicationContext context = SpringApplication.run(ParcelApplication.class)) {
-				System.out.println(RESPONSE + "scheduled on " + context.getBean(Depot.class).awaitInventory());
+				logger.info(RESPONSE + "scheduled on " + context.getBean(Depot.class).awaitInventory());
 				sendRequests(context);
-				Infrastructure.beans(context).forEach((bean) -> System.out.println(BEAN + bean));
-				Infrastructure.hooks(context).forEach((hook) -> System.out.println(HOOK + hook));
+				Infrastructure.beans(context).forEach((bean) -> logger.info(BEAN + bean));
+				Infrastructure.hooks(context).forEach((hook) -> logger.info(HOOK + hook));
 			}
 		}
 		runTest();
@@ -72,7 +76,7 @@ final class Observer {
 				HttpResponse<String> response = client.send(HttpRequest.newBuilder(URI.create(server + request.path()))
 					.method(request.method(), BodyPublishers.noBody())
 					.build(), BodyHandlers.ofString());
-				System.out.println(RESPONSE + request.name() + ": " + describe(response));
+				logger.info(RESPONSE + request.name() + ": " + describe(response));
 			}
 		}
 		jdbc.execute(MARKER + SHUTDOWN);
@@ -93,7 +97,7 @@ final class Observer {
 		manager.prepareTestInstance(test);
 		verify(test.scheduler).scheduleAtFixedRate(any(), eq(Duration.ofDays(1)));
 		manager.afterTestClass();
-		System.out.println(TEST_PASSED);
+		logger.info(TEST_PASSED);
 	}
 
 	@SpringBootTest(classes = ParcelApplication.class, properties = "spring.jpa.hibernate.ddl-auto=none")

@@ -47,9 +47,10 @@ record Run(String output, StatementLog postgres, StatementLog mariaDb) {
 
 	/** Returns the observations of a kind, such as {@link Observer#BEAN}. */
 	List<String> observed(String kind) {
+		String prefix = "INFO " + Observer.class.getName() + ": " + kind;
 		return this.output.lines()
-			.filter((line) -> line.startsWith(kind))
-			.map((line) -> line.substring(kind.length()))
+			.filter((line) -> line.startsWith(prefix))
+			.map((line) -> line.substring(prefix.length()))
 			.toList();
 	}
 
