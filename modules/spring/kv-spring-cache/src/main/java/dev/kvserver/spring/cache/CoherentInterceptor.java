@@ -3,6 +3,11 @@ package dev.kvserver.spring.cache;
 import java.lang.reflect.Method;
 import java.util.Collection;
 
+import dev.kvserver.spring.cache.internal.call.CacheCall;
+import dev.kvserver.spring.cache.internal.call.NonBlockingThreads;
+import dev.kvserver.spring.cache.internal.call.ReactiveTransactions;
+import dev.kvserver.spring.cache.internal.view.CacheViews;
+import dev.kvserver.spring.cache.internal.view.CoherentCache;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.cache.Cache;
@@ -41,7 +46,7 @@ final class CoherentInterceptor extends CacheInterceptor {
 	@Override
 	protected Collection<? extends Cache> getCaches(CacheOperationInvocationContext<CacheOperation> context,
 			CacheResolver resolver) {
-		boolean blocking = CacheViews.isBlocking(context.getMethod());
+		boolean blocking = CacheCall.isBlocking(context.getMethod());
 		Collection<Cache> views = CacheViews.of(resolve(context, resolver), context.getOperation(), blocking);
 		if (!blocking
 				&& views.stream().anyMatch((view) -> view instanceof CoherentCache own && own.followsTransactions())) {

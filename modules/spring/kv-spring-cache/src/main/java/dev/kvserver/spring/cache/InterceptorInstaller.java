@@ -7,7 +7,10 @@ import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.spring.boot.internal.support.TransactionManagers;
-import dev.kvserver.spring.cache.CoherentCache.Caller;
+import dev.kvserver.spring.cache.internal.call.CacheCall;
+import dev.kvserver.spring.cache.internal.transaction.CacheTransactions;
+import dev.kvserver.spring.cache.internal.view.CacheViews;
+import dev.kvserver.spring.cache.internal.view.CoherentCache.Caller;
 
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
@@ -136,7 +139,7 @@ final class InterceptorInstaller
 
 	private static CacheResolver withViews(CacheResolver resolver) {
 		return (context) -> CacheViews.of(resolver.resolveCaches(context).toArray(Cache[]::new), context.getOperation(),
-				CacheViews.isBlocking(context.getMethod()));
+				CacheCall.isBlocking(context.getMethod()));
 	}
 
 	/**

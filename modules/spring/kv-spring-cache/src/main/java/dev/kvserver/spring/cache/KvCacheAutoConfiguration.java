@@ -6,6 +6,8 @@ import com.github.benmanes.caffeine.cache.CacheLoader;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
+import dev.kvserver.spring.cache.internal.entry.CacheFormat;
+import dev.kvserver.spring.cache.internal.view.CoherentCacheMeters;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
 import org.springframework.beans.factory.ObjectProvider;

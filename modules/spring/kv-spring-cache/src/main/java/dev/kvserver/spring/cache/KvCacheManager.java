@@ -28,6 +28,17 @@ import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.data.KvLocalState;
 import dev.kvserver.spring.cache.KvCacheProperties.Settings;
+import dev.kvserver.spring.cache.internal.call.BoundedWait;
+import dev.kvserver.spring.cache.internal.entry.CacheFormat;
+import dev.kvserver.spring.cache.internal.local.ChangeFeed;
+import dev.kvserver.spring.cache.internal.local.NearCache;
+import dev.kvserver.spring.cache.internal.store.CacheEvictor;
+import dev.kvserver.spring.cache.internal.store.CacheLoads;
+import dev.kvserver.spring.cache.internal.store.CacheParts;
+import dev.kvserver.spring.cache.internal.store.CacheWriter;
+import dev.kvserver.spring.cache.internal.store.SharedValues;
+import dev.kvserver.spring.cache.internal.transaction.CacheTransactions;
+import dev.kvserver.spring.cache.internal.view.CoherentCache;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
@@ -242,10 +253,11 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 		CacheLoads loads = new CacheLoads(storedName, timer, this.feed, copy, writer, shared, this.locks);
 		this.feed.register(storedName, copy);
 		this.features.add(FeatureRegistry.Kind.CACHES, this.properties.getPrefix(), storedName);
-		return new CoherentCache(name, new CoherentCache.Parts(format.with(codec, copies), copy, loads, writer, timer,
-				new CoherentCache.Counts(), new ThreadLocal<>(), new BoundedWait(this.properties.getMaxStaleness()),
-				() -> this.errorHandler.get(), this.feed, this.transactions, new AtomicInteger()),
-				this.properties.isTransactionAware());
+		return new CoherentCache(name,
+				new CacheParts(format.with(codec, copies), copy, loads, writer, timer, new CacheParts.Counts(),
+						new ThreadLocal<>(), new BoundedWait(this.properties.getMaxStaleness()),
+						() -> this.errorHandler.get(), this.feed, new AtomicInteger()),
+				this.transactions, this.properties.isTransactionAware());
 	}
 
 	@Override

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 
 import javax.cache.configuration.CompleteConfiguration;
 
+import dev.kvserver.spring.cache.internal.local.NearCache;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.ehcache.expiry.ExpiryPolicy;

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.spring.boot.internal.settings.KvBindHandler;
 import dev.kvserver.spring.cache.KvCacheProperties.Settings;
+import dev.kvserver.spring.cache.internal.entry.CacheFormat;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizer;
 import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizers;

@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.spring.cache.internal.entry.CacheFormat;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.boot.cache.autoconfigure.RedisCacheManagerBuilderCustomizer;
 import org.springframework.context.ApplicationContext;

@@ -22,6 +22,12 @@ import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.cache.Instances.Instance;
+import dev.kvserver.spring.cache.internal.entry.CacheKeys;
+import dev.kvserver.spring.cache.internal.entry.EncodedValue;
+import dev.kvserver.spring.cache.internal.local.ChangeFeed;
+import dev.kvserver.spring.cache.internal.local.FeedEpoch;
+import dev.kvserver.spring.cache.internal.local.NearCache;
+import dev.kvserver.spring.cache.internal.store.CacheEvictor;
 import org.springframework.cache.Cache;
 
 import static dev.kvserver.testing.Waiting.await;

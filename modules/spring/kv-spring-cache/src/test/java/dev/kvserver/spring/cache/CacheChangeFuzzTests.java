@@ -3,6 +3,7 @@ package dev.kvserver.spring.cache;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.spring.cache.internal.local.CacheChange;
 import dev.kvserver.testing.DecoderFuzzing;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -19,6 +19,8 @@ import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.spring.cache.internal.entry.CacheKeys;
+import dev.kvserver.spring.cache.internal.local.CacheChange;
 import dev.kvserver.testing.FormatFixtures;
 import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.SimpleKey;

@@ -23,6 +23,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.spring.cache.internal.entry.CacheKeys;
+import dev.kvserver.spring.cache.internal.entry.EntryId;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.cache.interceptor.SimpleKey;

@@ -7,6 +7,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.test.KvTestCluster;
 import dev.kvserver.spring.cache.Instances.Instance;
+import dev.kvserver.spring.cache.internal.view.CoherentCache;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -6,6 +6,9 @@ import java.util.stream.IntStream;
 
 import javax.sql.DataSource;
 
+import dev.kvserver.spring.cache.internal.entry.CacheKeys;
+import dev.kvserver.spring.cache.internal.local.ChangeFeed;
+import dev.kvserver.spring.cache.internal.view.CoherentCache;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cache.Cache;

@@ -9,6 +9,10 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 import dev.kvserver.spring.cache.Instances.Instance;
+import dev.kvserver.spring.cache.internal.entry.EntryId;
+import dev.kvserver.spring.cache.internal.local.ChangeHistory;
+import dev.kvserver.spring.cache.internal.local.FeedPosition;
+import dev.kvserver.spring.cache.internal.transaction.TransactionSpan;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

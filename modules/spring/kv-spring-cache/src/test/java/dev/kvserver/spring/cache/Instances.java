@@ -22,7 +22,8 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
-import dev.kvserver.spring.cache.CoherentCache.Caller;
+import dev.kvserver.spring.cache.internal.view.CoherentCache;
+import dev.kvserver.spring.cache.internal.view.CoherentCache.Caller;
 import org.springframework.cache.Cache;
 
 import static dev.kvserver.testing.Waiting.await;

@@ -6,9 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-import dev.kvserver.spring.cache.CoherentCache.Caller;
 import dev.kvserver.spring.cache.FaultyConnection.State;
 import dev.kvserver.spring.cache.Instances.Instance;
+import dev.kvserver.spring.cache.internal.view.CoherentCache;
+import dev.kvserver.spring.cache.internal.view.CoherentCache.Caller;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;

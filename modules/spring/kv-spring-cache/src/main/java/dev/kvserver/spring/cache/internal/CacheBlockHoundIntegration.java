@@ -12,7 +12,7 @@ public final class CacheBlockHoundIntegration implements BlockHoundIntegration {
 
 	@Override
 	public void applyTo(BlockHound.Builder builder) {
-		builder.allowBlockingCallsInside("dev.kvserver.spring.cache.RecordEquality", "isImplicit");
+		builder.allowBlockingCallsInside("dev.kvserver.spring.cache.internal.entry.RecordEquality", "isImplicit");
 	}
 
 }
