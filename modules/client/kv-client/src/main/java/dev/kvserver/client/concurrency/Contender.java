@@ -259,11 +259,12 @@ final class Contender {
 	}
 
 	/** Leaves the queue, or releases the ownership. */
+	@SuppressWarnings("FutureReturnValueIgnored") // the caller does not wait
 	void leave() {
 		if (!this.outcome.cancel(true)) {
 			OwnedKey given = ownership();
 			if (given != null) {
-				given.close();
+				given.releaseAfterWork();
 			}
 		}
 	}
@@ -646,8 +647,9 @@ final class Contender {
 	 * Releases the key. Also calls {@code onEnd} if the key was lost before the outcome
 	 * completed, since {@link #ended()} skipped the call at that time.
 	 */
+	@SuppressWarnings("FutureReturnValueIgnored") // nobody waits for the release
 	private void leave(OwnedKey position) {
-		position.close();
+		position.releaseAfterWork();
 		if (position.isLost()) {
 			ended();
 		}
@@ -655,6 +657,7 @@ final class Contender {
 
 	private void restart(OwnedKey lost) {
 		lost.lose();
+		lost.close();
 		attempt();
 	}
 

@@ -337,6 +337,8 @@ public final class KvElection implements AutoCloseable {
 		if (end(ownership)) {
 			this.lostToken = ownership.token();
 			dispatch(() -> this.listener.onRevoked(ownership));
+			// The lost lease can be revoked once the listener has stopped its work.
+			dispatch(ownership::close);
 			dispatch(this::campaign);
 		}
 	}
@@ -371,7 +373,7 @@ public final class KvElection implements AutoCloseable {
 				logger.warn("The leadership of {} is released although its work has not ended within {}",
 						Text.quote(this.spec.name()), this.handOverTimeout);
 			}
-			return ownership.release();
+			return ownership.releaseAfterWork();
 		});
 	}
 

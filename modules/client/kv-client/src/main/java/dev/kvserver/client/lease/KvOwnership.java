@@ -66,7 +66,9 @@ public interface KvOwnership extends AutoCloseable {
 
 	/**
 	 * Releases the ownership without waiting for the server. Has no effect if it is
-	 * already lost or closed.
+	 * already closed. Close a lost ownership too, when its work has ended: the client
+	 * then revokes the lease, which could otherwise delay the next holder after an
+	 * outage.
 	 */
 	@Override
 	void close();

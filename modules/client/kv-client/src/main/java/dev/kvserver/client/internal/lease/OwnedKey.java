@@ -1,5 +1,6 @@
 package dev.kvserver.client.internal.lease;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -7,6 +8,8 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.BlockingCall;
@@ -37,6 +40,12 @@ import org.slf4j.LoggerFactory;
 public final class OwnedKey implements KvOwnership {
 
 	private static final Logger logger = LoggerFactory.getLogger(OwnedKey.class);
+
+	/**
+	 * How long a lease is renewed for work that delays the release. It covers the time
+	 * for which Spring waits for its schedulers during a shutdown.
+	 */
+	private static final Duration MAX_RELEASE_DELAY = Duration.ofMinutes(1);
 
 	private enum State {
 
@@ -72,6 +81,12 @@ public final class OwnedKey implements KvOwnership {
 
 	private volatile Runnable onClose = () -> {
 	};
+
+	/** Provides the end of the work that runs under this ownership. */
+	private volatile Supplier<CompletableFuture<?>> work = () -> CompletableFuture.completedFuture(null);
+
+	/** Whether the holder has closed the ownership, which may have been lost before. */
+	private final AtomicBoolean givenUp = new AtomicBoolean();
 
 	OwnedKey(StoreWriter writer, StoreWatcher watcher, ClientScheduler scheduler, SessionPool sessions, Session session,
 			String name, ByteString key, long token, Runnable onEnd) {
@@ -238,6 +253,39 @@ public final class OwnedKey implements KvOwnership {
 	}
 
 	/**
+	 * Declares work that can outlast the ownership. While it runs, the lease is neither
+	 * revoked after a loss, nor when the client is closed.
+	 * @param end provides a future that completes as soon as no such work runs; must not
+	 * block
+	 */
+	public void protect(Supplier<CompletableFuture<?>> end) {
+		this.work = end;
+		this.session.lease().expireIfInUse(() -> !end.get().isDone());
+	}
+
+	/**
+	 * Releases the ownership when its {@linkplain #protect work} has ended. If that takes
+	 * too long, the lease is left to expire.
+	 * @return completes like {@link #release()}, or at once if the work delays that
+	 */
+	public CompletableFuture<?> releaseAfterWork() {
+		CompletableFuture<?> end = this.work.get();
+		if (end.isDone() || !isHeld()) {
+			return release();
+		}
+		logger.warn(
+				"{} is not handed over yet, since its work is still running. It is released when that work ends. "
+						+ "It expires if the client is closed first, or if the work takes another {} seconds",
+				Text.quote(this.name), MAX_RELEASE_DELAY.toSeconds());
+		Runnable cancel = this.scheduler.timer().schedule(this.session.lease()::abandon, MAX_RELEASE_DELAY);
+		Futures.onDone(end, (_, _) -> {
+			cancel.run();
+			close();
+		});
+		return CompletableFuture.completedFuture(null);
+	}
+
+	/**
 	 * Like {@link #release()}, with one request for the keys of each lease. Blocks, and
 	 * ignores interrupts.
 	 * @return the name of an ownership that had ended before, if any
@@ -251,6 +299,9 @@ public final class OwnedKey implements KvOwnership {
 		Map<Session, List<OwnedKey>> byLease = new HashMap<>();
 		for (OwnedKey key : keys) {
 			key.onClose.run();
+			if (!key.givenUp.getAndSet(true)) {
+				Futures.onDone(key.work.get(), (_, _) -> key.session.holderEnded());
+			}
 			boolean alive = key.session.isAlive();
 			boolean open = key.end(State.CLOSED);
 			if (open) {

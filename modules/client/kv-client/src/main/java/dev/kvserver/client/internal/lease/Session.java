@@ -24,6 +24,15 @@ public final class Session {
 	/** How many keys are not known to be deleted. Guarded by this. */
 	private int keys;
 
+	/**
+	 * How many ownerships may still have a holder at work. A lost one counts until it is
+	 * closed. Guarded by this.
+	 */
+	private int holders;
+
+	/** Whether the lease will not be used again. Guarded by this. */
+	private boolean ended;
+
 	/** Guarded by this. */
 	private boolean lost;
 
@@ -46,6 +55,7 @@ public final class Session {
 	/** Adds the ownership of a key, which is lost at once if the lease is. */
 	void add(OwnedKey owner) {
 		synchronized (this) {
+			this.holders++;
 			if (!this.lost) {
 				this.owners.add(owner);
 				return;
@@ -86,16 +96,36 @@ public final class Session {
 	 * Revokes the lease, so that the server deletes its keys, even if they are still
 	 * being created.
 	 */
+	@SuppressWarnings("FutureReturnValueIgnored") // the caller does not wait
 	public void end() {
-		lease().close();
+		revoke();
 	}
 
 	/** Like {@link #end()}. Completes when the server has responded, and never fails. */
 	public CompletableFuture<?> revoke() {
+		boolean unused;
+		synchronized (this) {
+			unused = !this.ended && this.holders == 0;
+			this.ended = true;
+		}
+		if (unused) {
+			lease().revokeIfLingering();
+		}
 		return lease().release();
 	}
 
-	private KeepAliveLease lease() {
+	/** Notes that an ownership was closed, and that its work has ended. */
+	void holderEnded() {
+		boolean unused;
+		synchronized (this) {
+			unused = --this.holders == 0 && this.ended;
+		}
+		if (unused) {
+			lease().revokeIfLingering();
+		}
+	}
+
+	KeepAliveLease lease() {
 		return requireNonNull(this.lease);
 	}
 

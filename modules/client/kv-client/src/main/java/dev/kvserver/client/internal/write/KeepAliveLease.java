@@ -4,10 +4,13 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.client.internal.call.Backoff;
+import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.internal.runtime.SystemTimer;
@@ -22,6 +25,10 @@ import org.slf4j.LoggerFactory;
  * nine tenths of the time to live have passed since the last successful renewal was
  * <em>sent</em>. The server counts from the renewal's arrival, so listeners have at least
  * the last tenth to stop the work that the lease protects.
+ * <p>
+ * A store gives its leases their full time to live again after an outage. A lease whose
+ * keys others wait for would then outlast the outage, although its holder has long given
+ * up. The revocation of such a lease is therefore repeated until the store responds.
  */
 public final class KeepAliveLease implements KvLease {
 
@@ -34,7 +41,11 @@ public final class KeepAliveLease implements KvLease {
 
 	private static final int MARGINS_PER_TTL = 10;
 
+	private static final Duration MAX_REVOCATION_BACKOFF = Duration.ofSeconds(1);
+
 	private final WriteExecutor executor;
+
+	private final ClientScheduler scheduler;
 
 	private final KvTimer timer;
 
@@ -51,6 +62,12 @@ public final class KeepAliveLease implements KvLease {
 	private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
 	private volatile boolean alive = true;
+
+	/** Whether the lease has ended here, while the server may still have it. */
+	private volatile boolean lingering;
+
+	/** Tells whether work relies on the lease, although the client is being closed. */
+	private volatile BooleanSupplier inUse = () -> false;
 
 	/** Until when the lease is certainly valid, by the timer's clock. */
 	private volatile long deadline;
@@ -75,6 +92,7 @@ public final class KeepAliveLease implements KvLease {
 	KeepAliveLease(WriteExecutor executor, ClientScheduler scheduler, Consumer<KvLease> listener,
 			LeaseGrantResponse granted, long sent, Consumer<KeepAliveLease> onEnd) {
 		this.executor = executor;
+		this.scheduler = scheduler;
 		this.timer = scheduler.timer();
 		this.listeners = scheduler.listeners();
 		this.listener = listener;
@@ -129,11 +147,62 @@ public final class KeepAliveLease implements KvLease {
 			Futures.detached(() -> this.executor.revoke(this.id)).whenComplete((response, failure) -> {
 				if (failure != null) {
 					logger.debug("Lease {} could not be revoked, it ends by itself", this.id, failure);
+					this.lingering = true;
 				}
 				finish();
 			});
 		}
 		return this.finished;
+	}
+
+	/**
+	 * Lets the lease expire instead of revoking it, if it is in use at the client's
+	 * close.
+	 */
+	public void expireIfInUse(BooleanSupplier use) {
+		this.inUse = use;
+	}
+
+	/** Ends the lease, since the client is being closed. */
+	CompletableFuture<?> closeWithClient() {
+		if (this.inUse.getAsBoolean()) {
+			abandon();
+		}
+		return release();
+	}
+
+	/** Stops renewing the lease without revoking it. The listener is not notified. */
+	public void abandon() {
+		if (end()) {
+			this.lingering = true;
+			finish();
+		}
+	}
+
+	/**
+	 * Makes sure that the server does not keep the lease after it has ended here. If it
+	 * may, the lease is revoked as soon as its time to live has passed. That is repeated
+	 * until the server responds or the client is closed.
+	 */
+	public void revokeIfLingering() {
+		Futures.onDone(this.finished, (_, _) -> {
+			if (this.lingering) {
+				Duration left = this.timeToLive.dividedBy(MARGINS_PER_TTL).plusNanos(remainingNanos());
+				revokeIn(left.isPositive() ? left : Duration.ZERO, this.scheduler.newBackoff(MAX_REVOCATION_BACKOFF));
+			}
+		});
+	}
+
+	private void revokeIn(Duration delay, Backoff backoff) {
+		this.timer.schedule(() -> {
+			if (!this.scheduler.isClosed()) {
+				Futures.onDone(Futures.detached(() -> this.executor.revoke(this.id)), (_, failure) -> {
+					if (failure != null && CallFailures.isTransient(Futures.unwrap(failure))) {
+						revokeIn(backoff.next(), backoff);
+					}
+				});
+			}
+		}, delay);
 	}
 
 	private void finish() {
@@ -152,7 +221,7 @@ public final class KeepAliveLease implements KvLease {
 	private void renew() {
 		if (!isAlive()) {
 			// After a pause of the process, a renewal would only delay the next holder.
-			lose("it could not be renewed in time");
+			lapse();
 			return;
 		}
 		renewIn(this.timeToLive.dividedBy(RENEWALS_PER_TTL));
@@ -205,7 +274,7 @@ public final class KeepAliveLease implements KvLease {
 	private void check() {
 		long left = remainingNanos();
 		if (left <= 0) {
-			lose("it could not be renewed in time");
+			lapse();
 			return;
 		}
 		synchronized (this) {
@@ -213,6 +282,13 @@ public final class KeepAliveLease implements KvLease {
 				this.nextCheck = this.timer.schedule(this::check, Duration.ofNanos(left));
 			}
 		}
+	}
+
+	private void lapse() {
+		if (this.alive) {
+			this.lingering = true;
+		}
+		lose("it could not be renewed in time");
 	}
 
 	private void lose(String reason) {

@@ -128,10 +128,12 @@ public final class Leases {
 
 	/**
 	 * Revokes the leases that are kept alive, and blocks for at most the request timeout.
-	 * Those that are not revoked by then expire.
+	 * Those that are not revoked by then expire, and so do those that work still relies
+	 * on.
 	 */
 	public void close() {
-		CompletableFuture.allOf(this.kept.stream().map(KeepAliveLease::release).toArray(CompletableFuture<?>[]::new))
+		CompletableFuture
+			.allOf(this.kept.stream().map(KeepAliveLease::closeWithClient).toArray(CompletableFuture<?>[]::new))
 			.completeOnTimeout(null, TimeUnit.NANOSECONDS.convert(this.scheduler.requestTimeout()),
 					TimeUnit.NANOSECONDS)
 			.join();

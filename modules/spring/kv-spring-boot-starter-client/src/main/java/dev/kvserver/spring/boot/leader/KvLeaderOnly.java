@@ -15,10 +15,11 @@ import org.springframework.aot.hint.annotation.Reflective;
  * {@code null}, an empty {@code Optional} or an empty publisher.
  * <p>
  * A scheduled method is a <em>job</em>, which is named after its bean and its method, as
- * in {@code invoices.send}. It runs in the oldest candidate that has scheduled it, which
- * is the leader if all instances have the same jobs. For its turns, that candidate counts
- * as the leader in all that follows. It records each turn in the store, so that the
- * schedule holds for the application as a whole:
+ * in {@code invoices.send}, unless it has a {@link #name}. It runs in the oldest
+ * candidate that has scheduled it, which is the leader if all instances have the same
+ * jobs. For its turns, that candidate counts as the leader in all that follows, also in
+ * the {@code @Async} methods that a turn calls. It records each turn in the store, so
+ * that the schedule holds for the application as a whole:
  * <ul>
  * <li>No turn begins twice, and the turns of a job do not overlap within an instance.
  * While the record cannot be written, the turn waits.</li>
@@ -43,7 +44,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <p>
  * When the application is closed, a running method has {@code
  * kv.leader.hand-over-timeout} to finish before another instance becomes the leader.
- * After that time, the method is interrupted.
+ * After that time, the method is interrupted. If it still does not return, the instance
+ * keeps the leadership until it does. The leadership is left to expire if the application
+ * has closed before then, or after another minute.
  * <p>
  * If the method returns a publisher, the leadership is checked at each subscription, and
  * the method is not called until then. It runs on the subscribing thread. Where a method

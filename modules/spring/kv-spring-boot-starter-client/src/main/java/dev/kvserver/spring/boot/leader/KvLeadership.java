@@ -59,7 +59,8 @@ public interface KvLeadership {
 	 * This instance then becomes the last candidate. Does nothing if it is not the
 	 * leader.
 	 * @param role the role, not empty
-	 * @return completes when the next candidate can become the leader
+	 * @return completes when the next candidate can become the leader, or when the
+	 * hand-over timeout has passed although a method still delays that
 	 */
 	CompletableFuture<Void> stepDown(String role);
 

@@ -46,6 +46,9 @@ public final class JobProcessor extends ScheduledAnnotationBeanPostProcessor {
 
 	@Override
 	public Object postProcessAfterInitialization(Object bean, String beanName) {
+		if (bean instanceof Advised proxy) {
+			ScheduledCall.prepare(proxy);
+		}
 		return ScopedValue.where(BEAN_NAME, beanName).call(() -> super.postProcessAfterInitialization(bean, beanName));
 	}
 
@@ -53,9 +56,6 @@ public final class JobProcessor extends ScheduledAnnotationBeanPostProcessor {
 	protected void processScheduled(Scheduled scheduled, Method method, Object bean) {
 		ConfigurableListableBeanFactory factory = requireNonNull(this.beans);
 		JobMethod job = findJob(factory, BEAN_NAME.get(), method);
-		if (job != null && bean instanceof Advised proxy) {
-			ScheduledCall.prepare(proxy);
-		}
 		this.registrar.register(() -> (job != null) ? factory.getBean(JobRegistry.class).declare(job) : null,
 				() -> super.processScheduled(scheduled, method, bean));
 	}

@@ -19,6 +19,7 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.Assert;
 
 /**
@@ -109,6 +110,16 @@ public final class KvLeaderOnlyBeanPostProcessor extends MethodAdvisingPostProce
 		return role(caller).equals(role(called));
 	}
 
+	/** A direct call of a job would do nothing in most instances. */
+	@Override
+	protected String remedyForSelfCall(Method called, String beanName) {
+		if (AnnotatedElementUtils.findMergedRepeatableAnnotations(called, Scheduled.class).isEmpty()) {
+			return super.remedyForSelfCall(called, beanName);
+		}
+		return "To start this job from any instance, inject KvJobs and call KvJobs.run(\"%s\")"
+			.formatted(name(called, beanName));
+	}
+
 	/** Returns the methods of a type that only run on the leader. */
 	public static Set<Method> annotatedMethods(Class<?> type) {
 		return AnnotatedMethods.find(type, KvLeaderOnly.class).keySet();
@@ -132,21 +143,28 @@ public final class KvLeaderOnlyBeanPostProcessor extends MethodAdvisingPostProce
 	 * @throws IllegalStateException if another method of the role has that name
 	 */
 	public String reserveName(Method method, String beanName) {
-		KvLeaderOnly annotation = AnnotatedElementUtils.findMergedAnnotation(method, KvLeaderOnly.class);
-		String declared = (annotation != null) ? resolve(annotation.name()) : "";
-		String bean = ScopedProxyUtils.isScopedTarget(beanName) ? ScopedProxyUtils.getOriginalBeanName(beanName)
-				: beanName;
-		BeanMethod owner = new BeanMethod(bean, method.getName(), List.of(method.getParameterTypes()));
+		Name name = new Name(role(method), name(method, beanName));
+		BeanMethod owner = new BeanMethod(originalName(beanName), method.getName(),
+				List.of(method.getParameterTypes()));
 		// Such a name would share the key of the scoped bean's job.
-		Assert.state(!ScopedProxyUtils.isScopedTarget(declared), () -> "The name " + Text.quote(declared) + " of "
+		Assert.state(!ScopedProxyUtils.isScopedTarget(name.text()), () -> "The name " + Text.quote(name.text()) + " of "
 				+ owner + " must not begin with 'scopedTarget.'. Remove that prefix from @KvLeaderOnly(name)");
-		Name name = new Name(role(method), declared.isEmpty() ? bean + "." + method.getName() : declared);
 		BeanMethod other = this.names.putIfAbsent(name, owner);
 		Assert.state(other == null || other.equals(owner), () -> """
 				The methods %s and %s both have the name %s in the role %s, so they would share their state in the \
 				store. Give each of them a name of its own with @KvLeaderOnly(name = "...")""".formatted(other, owner,
 				Text.quote(name.text()), Text.quote(name.role())));
 		return name.text();
+	}
+
+	private String name(Method method, String beanName) {
+		KvLeaderOnly annotation = AnnotatedElementUtils.findMergedAnnotation(method, KvLeaderOnly.class);
+		String declared = (annotation != null) ? resolve(annotation.name()) : "";
+		return declared.isEmpty() ? originalName(beanName) + "." + method.getName() : declared;
+	}
+
+	private static String originalName(String beanName) {
+		return ScopedProxyUtils.isScopedTarget(beanName) ? ScopedProxyUtils.getOriginalBeanName(beanName) : beanName;
 	}
 
 	/**

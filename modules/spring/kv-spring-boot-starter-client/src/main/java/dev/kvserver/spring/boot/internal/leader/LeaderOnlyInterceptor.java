@@ -4,9 +4,11 @@ import java.io.InterruptedIOException;
 import java.lang.reflect.Method;
 import java.nio.channels.ClosedByInterruptException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 import dev.kvserver.api.internal.Causes;
@@ -36,6 +38,9 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 
 	private final Function<Method, LeaderRole> roles;
 
+	/** The methods that were reported as skipped. */
+	private final Set<Method> skipped = ConcurrentHashMap.newKeySet();
+
 	LeaderOnlyInterceptor(Function<Method, LeaderRole> roles) {
 		this.roles = roles;
 	}
@@ -48,10 +53,10 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 		Class<?> type = method.getReturnType();
 		if (REACTIVE && LeaderPublisher.isSupported(type)) {
 			// Defer the call, since the method may begin its work before it returns.
-			return LeaderPublisher.defer(role, () -> role.gateOr(ScheduledCall.gate(call)), type,
+			return LeaderPublisher.defer(role, () -> chooseGate(ScheduledCall.gate(call), method, role), type,
 					() -> call.invocableClone().proceed());
 		}
-		Turn.Gate gate = role.gateOr(ScheduledCall.keepGate(call));
+		Turn.Gate gate = chooseGate(ScheduledCall.keepGate(call), method, role);
 		if (!REACTIVE || !KotlinDetector.isSuspendingFunction(method)) {
 			return run(invocation, method, role, gate);
 		}
@@ -59,6 +64,28 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 		Object value = run(invocation, method, role, gate.unrecorded());
 		return (value != null && LeaderPublisher.isSupported(value.getClass()))
 				? LeaderPublisher.defer(role, () -> gate, value.getClass(), () -> value) : value;
+	}
+
+	/**
+	 * Returns the gate with which a call keeps the right of the calling thread's turn on
+	 * another thread, or {@code null} if the thread has no turn that needs one.
+	 */
+	Turn.@Nullable Gate gateOfCurrentTurn(MethodInvocation invocation) {
+		return this.roles.apply(MethodAdvisingPostProcessor.targetMethod(invocation)).gateOfCurrentTurn();
+	}
+
+	/** Warns once about a method that a turn may have handed to another thread. */
+	private Turn.Gate chooseGate(Turn.@Nullable Gate scheduled, Method method, LeaderRole role) {
+		if (scheduled == null && role.leadership() == null && role.candidacy() != null && role.work().isActive()
+				&& this.skipped.add(method)) {
+			logger.warn("""
+					%s is skipped, since another instance leads %s, although a job of that role is running here. If \
+					that job calls the method on another thread, either make the method @Async, or remove its \
+					@KvLeaderOnly and pass it the ownership that KvLeadership.leadership(role) returns on the \
+					job's thread. This is only logged once""".formatted(ClassUtils.getQualifiedMethodName(method),
+					Text.quote(role.name())));
+		}
+		return role.gateOr(scheduled);
 	}
 
 	private static @Nullable Object run(MethodInvocation invocation, Method method, LeaderRole role, Turn.Gate gate)

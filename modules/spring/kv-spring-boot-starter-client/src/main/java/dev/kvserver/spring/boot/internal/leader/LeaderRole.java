@@ -167,10 +167,23 @@ public final class LeaderRole implements KvElectionListener, CandidacyListener {
 	/** Returns the leadership or, within the turn of a job, the right to run that job. */
 	public @Nullable KvOwnership leadership() {
 		if (this.turn.isBound()) {
-			return (candidacy() != null && this.turn.get().isHeld()) ? this.turn.get() : null;
+			return ifHeld(this.turn.get());
 		}
 		KvElection joined = this.election;
 		return (joined != null) ? joined.leadership() : null;
+	}
+
+	private @Nullable KvOwnership ifHeld(KvOwnership right) {
+		return (candidacy() != null && right.isHeld()) ? right : null;
+	}
+
+	/**
+	 * Returns a gate with the right of the calling thread's turn, or {@code null} if the
+	 * thread has no right other than the leadership.
+	 */
+	Turn.@Nullable Gate gateOfCurrentTurn() {
+		KvOwnership right = this.turn.isBound() ? this.turn.get() : null;
+		return (right != null) ? new Turn.Gate(() -> ifHeld(right), () -> Turn.UNRECORDED) : null;
 	}
 
 	/** Returns the gate of a scheduled call, or else one that the leader passes. */
@@ -208,6 +221,7 @@ public final class LeaderRole implements KvElectionListener, CandidacyListener {
 		if (!key.equals(this.candidacy)) {
 			this.candidacy = key;
 			key.onLost(this.work::interrupt);
+			((OwnedKey) key).protect(this.work::ended);
 		}
 		this.follower.accept(this);
 	}

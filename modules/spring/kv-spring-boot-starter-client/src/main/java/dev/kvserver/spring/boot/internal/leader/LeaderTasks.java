@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -25,6 +26,11 @@ final class LeaderTasks {
 	private final Set<Runnable> subscriptions = new HashSet<>();
 
 	/**
+	 * Completes when the active work has ended, if anybody has asked; guarded by this.
+	 */
+	private @Nullable CompletableFuture<Void> end;
+
+	/**
 	 * Adds a subscription if this instance is the leader.
 	 * @param leadership as for {@link #run}
 	 * @param cancel cancels the subscription, called by {@link #interrupt}
@@ -36,9 +42,8 @@ final class LeaderTasks {
 		return (current != null && this.subscriptions.add(cancel)) ? current : null;
 	}
 
-	synchronized void remove(Runnable cancel) {
-		this.subscriptions.remove(cancel);
-		notifyAll();
+	void remove(Runnable cancel) {
+		removeWork(() -> this.subscriptions.remove(cancel));
 	}
 
 	/**
@@ -71,10 +76,37 @@ final class LeaderTasks {
 	}
 
 	/** Removes the calling thread, which is no longer waited for or interrupted. */
-	synchronized void excludeCurrentThread() {
-		this.threads.remove(Thread.currentThread());
-		this.interrupted.remove(Thread.currentThread());
-		notifyAll();
+	void excludeCurrentThread() {
+		removeWork(() -> {
+			this.threads.remove(Thread.currentThread());
+			this.interrupted.remove(Thread.currentThread());
+		});
+	}
+
+	private void removeWork(Runnable removal) {
+		CompletableFuture<Void> reached;
+		synchronized (this) {
+			removal.run();
+			notifyAll();
+			if (this.end == null || isActive()) {
+				return;
+			}
+			reached = this.end;
+			this.end = null;
+		}
+		// The work's own thread may be interrupted.
+		Thread.startVirtualThread(() -> reached.complete(null));
+	}
+
+	/** Returns a future that completes as soon as no work is active. */
+	synchronized CompletableFuture<?> ended() {
+		if (!isActive()) {
+			return CompletableFuture.completedFuture(null);
+		}
+		if (this.end == null) {
+			this.end = new CompletableFuture<>();
+		}
+		return this.end;
 	}
 
 	/** Whether the calling thread runs work. */
@@ -108,9 +140,9 @@ final class LeaderTasks {
 	 */
 	synchronized void awaitEnd(Duration limit) {
 		long nanos = TimeUnit.NANOSECONDS.convert(limit);
-		long end = System.nanoTime() + nanos;
+		long deadline = System.nanoTime() + nanos;
 		try {
-			for (long left = nanos; isActive() && left > 0; left = end - System.nanoTime()) {
+			for (long left = nanos; isActive() && left > 0; left = deadline - System.nanoTime()) {
 				TimeUnit.NANOSECONDS.timedWait(this, left);
 			}
 		}

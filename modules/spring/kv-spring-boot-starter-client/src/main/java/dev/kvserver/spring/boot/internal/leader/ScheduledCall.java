@@ -1,12 +1,16 @@
 package dev.kvserver.spring.boot.internal.leader;
 
-import java.util.stream.Stream;
+import java.util.List;
 
 import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.aop.Advisor;
+import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
 
 /**
@@ -18,11 +22,6 @@ public final class ScheduledCall {
 
 	private static final String GATE = Turn.Gate.class.getName();
 
-	private static final MethodInterceptor BEFORE_ASYNC = (invocation) -> {
-		keepGate((ProxyMethodInvocation) invocation);
-		return invocation.proceed();
-	};
-
 	private final Turn.Gate gate;
 
 	private boolean arrived;
@@ -31,11 +30,20 @@ public final class ScheduledCall {
 		this.gate = gate;
 	}
 
-	/** Lets a proxy with {@code @Async} pass its turns on to the executor's threads. */
+	/**
+	 * Lets a proxy whose leader-only methods can be {@code @Async} pass a turn, or the
+	 * right of the calling turn, on to the executor's threads.
+	 */
 	public static void prepare(Advised proxy) {
-		if (proxy.indexOf(BEFORE_ASYNC) < 0
-				&& Stream.of(proxy.getAdvisors()).anyMatch(AsyncAnnotationAdvisor.class::isInstance)) {
-			proxy.addAdvice(0, BEFORE_ASYNC);
+		List<Advisor> advisors = List.of(proxy.getAdvisors());
+		if (advisors.stream().noneMatch(AsyncAnnotationAdvisor.class::isInstance)
+				|| advisors.stream().anyMatch((each) -> each.getAdvice() instanceof BeforeAsync)) {
+			return;
+		}
+		for (Advisor each : advisors) {
+			if (each instanceof PointcutAdvisor methods && each.getAdvice() instanceof LeaderOnlyInterceptor leader) {
+				proxy.addAdvisor(0, new DefaultPointcutAdvisor(methods.getPointcut(), new BeforeAsync(leader)));
+			}
 		}
 	}
 
@@ -64,6 +72,20 @@ public final class ScheduledCall {
 		}
 		CURRENT.get().arrived = true;
 		return CURRENT.get().gate;
+	}
+
+	/** Attaches its gate to a call while that is still on the caller's thread. */
+	private record BeforeAsync(LeaderOnlyInterceptor leader) implements MethodInterceptor {
+
+		@Override
+		public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
+			ProxyMethodInvocation call = (ProxyMethodInvocation) invocation;
+			if (keepGate(call) == null) {
+				call.setUserAttribute(GATE, this.leader.gateOfCurrentTurn(call));
+			}
+			return call.proceed();
+		}
+
 	}
 
 }

@@ -193,7 +193,7 @@ class KvLeaderOnlyTests {
 			assertThat(jobs.started().await(30, TimeUnit.SECONDS)).isTrue();
 			blue.getSourceApplicationContext().stop();
 			assertThat(working).failsWithin(Duration.ofSeconds(30));
-			assertThat(this.server.server().status().keys()).isZero();
+			await().until(() -> this.server.server().status().keys() == 0);
 		});
 	}
 
