@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -81,6 +82,8 @@ class StreamRechecksTests {
 	private final AtomicInteger intercepted = new AtomicInteger();
 
 	private final List<WeakReference<Metadata>> seenHeaders = new CopyOnWriteArrayList<>();
+
+	private final Set<Thread> earlierThreads = Thread.getAllStackTraces().keySet();
 
 	private volatile KvGuard guard = (effect) -> true;
 
@@ -342,7 +345,25 @@ class StreamRechecksTests {
 		this.directory.clear();
 		this.clock.advance(Duration.ofHours(1));
 		assertReceivesEvents(stream);
-		assertThat(Thread.getAllStackTraces().keySet()).noneMatch(StreamRechecksTests::isChecking);
+		assertThat(checkingThreads()).isEmpty();
+	}
+
+	@Test
+	void interceptorThatDropsTheContextCausesOneWarning() {
+		this.auth.declaration(null);
+		open(KvServerExtensions.builder()
+			.interceptors(List.<ServerInterceptor>of(StreamRechecksTests::dropContext))
+			.build());
+		try (Logged log = new Logged(StreamRechecks.class.getName())) {
+			watch("first");
+			watch("second");
+			assertThat(log.lines()).singleElement().asString().contains("dropped the gRPC context");
+		}
+	}
+
+	private static <Q, A> ServerCall.Listener<Q> dropContext(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		return Contexts.interceptCall(Context.ROOT, call, headers, next);
 	}
 
 	@Test
@@ -355,8 +376,7 @@ class StreamRechecksTests {
 		await("the check").until(() -> !this.checks.isEmpty());
 		this.server.close();
 		answer.complete("acme");
-		await("the end of the thread")
-			.until(() -> Thread.getAllStackTraces().keySet().stream().noneMatch(StreamRechecksTests::isChecking));
+		await("the end of the thread").until(() -> checkingThreads().isEmpty());
 	}
 
 	@Test
@@ -410,12 +430,18 @@ class StreamRechecksTests {
 		}
 	}
 
-	private static void awaitRest() {
-		await("the end of the round").until(() -> Thread.getAllStackTraces()
-			.entrySet()
+	private void awaitRest() {
+		await("the end of the round").until(() -> checkingThreads().stream()
+			.map(Thread::getStackTrace)
+			.anyMatch((stack) -> stack.length > 0 && stack[0].getMethodName().startsWith("wait")));
+	}
+
+	private List<Thread> checkingThreads() {
+		return Thread.getAllStackTraces()
+			.keySet()
 			.stream()
-			.anyMatch((thread) -> isChecking(thread.getKey()) && thread.getValue().length > 0
-					&& thread.getValue()[0].getMethodName().startsWith("wait")));
+			.filter((thread) -> isChecking(thread) && !this.earlierThreads.contains(thread))
+			.toList();
 	}
 
 	private static boolean isChecking(Thread thread) {

@@ -9,6 +9,11 @@ import java.util.Objects;
  * health checks, the application's own services, or the embedded store. etcd's roles
  * apply in addition.
  * <p>
+ * While a stream is open, the guard is asked again from time to time about each of its
+ * watchers, or about the election that it observes. If the guard then returns
+ * {@code false}, the stream ends with UNAVAILABLE. If it throws an exception, the stream
+ * stays open. These checks run on a thread of their own, in the call's gRPC context.
+ * <p>
  * When the console's overview is requested, the guard is asked two more questions:
  * whether the caller may perform an administrative read, and whether the caller may read
  * all keys. If the guard denies either, the corresponding part is omitted from the

@@ -44,7 +44,8 @@ public final class StreamAccess {
 
 	private volatile Supplier<Stream<KeyRange>> watchers = Stream::empty;
 
-	static boolean isNeededBy(MethodDescriptor<?, ?> method) {
+	/** Whether the calls of a method are checked again while they are open. */
+	public static boolean isNeededBy(MethodDescriptor<?, ?> method) {
 		return !method.getType().serverSendsOneMessage() && METHODS.contains(method.getFullMethodName());
 	}
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 import dev.kvserver.api.Clock;
@@ -60,6 +61,8 @@ public final class StreamRechecks implements ServerInterceptor, AutoCloseable {
 	 */
 	private final WorkerPool thread = new WorkerPool("kv-recheck", 1, 1);
 
+	private final AtomicBoolean warnedOfContext = new AtomicBoolean();
+
 	private volatile boolean started;
 
 	private volatile boolean closed;
@@ -82,8 +85,16 @@ public final class StreamRechecks implements ServerInterceptor, AutoCloseable {
 	@Override
 	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
+		if (this.intervalNanos == 0 || !StreamAccess.isNeededBy(call.getMethodDescriptor())) {
+			return next.startCall(call, headers);
+		}
 		StreamAccess access = StreamAccess.current();
-		if (access == null || this.intervalNanos == 0) {
+		if (access == null) {
+			if (!this.warnedOfContext.getAndSet(true)) {
+				logger.warn("An interceptor has dropped the gRPC context of a stream, so the stream stays open if its "
+						+ "caller is no longer allowed. If the interceptor passes calls on from another thread, "
+						+ "wrap that task with Context.current().wrap(...)");
+			}
 			return next.startCall(call, headers);
 		}
 		if (!this.started) {

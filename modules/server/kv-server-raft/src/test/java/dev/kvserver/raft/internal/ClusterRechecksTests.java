@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Revoked agents and users at run time, on each kind of replica. */
 @Timeout(600)
-@Tag("integration")
+@Tag("more-integration")
 class ClusterRechecksTests {
 
 	private static final int FORWARDING = 3;
