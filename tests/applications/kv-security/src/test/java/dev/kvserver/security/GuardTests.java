@@ -208,14 +208,14 @@ class GuardTests {
 
 		@Bean
 		KvGuard teams() {
-			return (effect) -> {
+			return KvGuard.nonBlocking((effect) -> {
 				Authentication user = SecurityContextHolder.getContext().getAuthentication();
 				if (user == null) {
 					return false;
 				}
 				return AuthorityUtils.authorityListToSet(user.getAuthorities()).contains("ROLE_OPERATOR")
 						|| effect.isWithin("teams/" + user.getName() + "/");
-			};
+			});
 		}
 
 	}
