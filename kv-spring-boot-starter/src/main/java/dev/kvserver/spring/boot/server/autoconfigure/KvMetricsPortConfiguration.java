@@ -15,6 +15,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.NoneNestedConditions;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
@@ -50,7 +51,7 @@ class KvMetricsPortConfiguration {
 	@Bean
 	@Lazy(false)
 	@ConditionalOnMissingBean(name = LIFECYCLE)
-	@Nullable KvServerStartStopLifecycle kvMetricsPortLifecycle(KvServer server, ApplicationContext context) {
+	@Nullable SmartLifecycle kvMetricsPortLifecycle(KvServer server, ApplicationContext context) {
 		if (!server.options().port().servesOnlyMetrics()) {
 			return null;
 		}
