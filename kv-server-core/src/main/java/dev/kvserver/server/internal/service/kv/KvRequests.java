@@ -28,6 +28,7 @@ import dev.kvserver.server.internal.replication.apply.TxnReader;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.service.auth.AuthInterceptor;
 import dev.kvserver.server.internal.service.auth.Authorizer;
 import dev.kvserver.server.internal.service.quota.PrefixAdmission;
 import dev.kvserver.server.internal.service.rpc.LargeResponses;
@@ -160,7 +161,10 @@ public final class KvRequests {
 	 * @return an instance that uses its credentials
 	 */
 	public KvRequests ofCall() {
-		return as(this.authorizer.ofCall());
+		// The quotas of prefixes have to recognize the application of a forwarding
+		// instance even while auth is disabled.
+		boolean exempt = !prefixes().quotas().isEmpty() && AuthInterceptor.credentials().isEmbedded();
+		return as(exempt ? Credentials.EMBEDDER : this.authorizer.ofCall());
 	}
 
 	/**
