@@ -75,4 +75,5 @@ EXTENSION_PAIRS: list[tuple[str, str, str, Start, Start]] = [
     ("A global interceptor on Spring's server", 'etcd', 'small_calls', with_bean('interceptor', EXPOSE), ONE_ETCD),
     ('Repeated checks', 'etcd with a JWT', 'rechecked', rechecking_application, secured_etcd),
     ('A prefix quota', 'etcd', 'small_put', application('--kv.server.store.prefix-quotas[load/]=1GB'), ONE_ETCD),
-    ("The leader's listener", 'etcd', 'small_put', application(main='ListeningApplication'), ONE_ETCD)]
+    ("The leader's listener", 'etcd', 'small_put',
+     application('--kv.server.mode=standalone', main='ListeningApplication'), ONE_ETCD)]
