@@ -1,6 +1,6 @@
 /**
- * Runs the scheduled methods that are annotated with {@code @KvLeaderOnly}, so that each
- * schedule holds for the application as a whole.
+ * Internal: runs the scheduled methods that are annotated with {@code @KvLeaderOnly}, so
+ * that each schedule holds for the application as a whole.
  *
  * <h2>Terms</h2>
  * <ul>
