@@ -9,7 +9,8 @@ type Bytes = string;
 type Credentials = { authorization?: string, principal?: string, token?: string };
 type Header = { revision: number };
 type Interval = { key?: Bytes, range_end?: Bytes };
-type KeyValue = { key: Bytes, value?: Bytes, mod_revision: number, version?: number, lease?: string };
+type Revisions = { mod_revision: number, create_revision?: number, version?: number };
+type KeyValue = Revisions & { key: Bytes, value?: Bytes, lease?: string };
 type KeyState = { key: Bytes, mod_revision?: number, value_bytes?: number };
 type RangeRequest = Interval & { revision?: number, limit?: number, serializable: boolean };
 type RangeResponse = { kvs?: KeyValue[], more?: boolean };
@@ -18,9 +19,9 @@ type RequestOp =
 	| { request_put: { key: Bytes, value?: Bytes, lease?: string } }
 	| { request_delete_range: Interval };
 type WatchEvent = { type?: 'DELETE', kv: KeyValue };
-type MemberState = { member: { ID: string, name?: string, isLearner?: boolean }, healthy?: boolean };
+type Member = { ID: string, name?: string, isLearner?: boolean, clientURLs?: string[] };
+type MemberState = { member: Member, healthy?: boolean };
 type Alarm = { alarm: string, memberID?: string };
-type Resource = 'database_bytes' | 'in_use_bytes' | 'quota_bytes' | 'store_heap_bytes' | 'store_heap_max_bytes';
 type Latency = { median_micros?: number, p99_micros?: number };
 type Counter = 'range_count' | 'put_count' | 'delete_count' | 'event_count';
 type UndoStep = { skipped?: string, lease?: string, deadline_millis?: number, companions?: RequestOp[] };
@@ -69,8 +70,7 @@ interface Overview {
 	members?: MemberState[];
 	warnings?: string[];
 	alarms?: Alarm[];
-	oldest?: object;
-	resources?: Partial<Record<Resource, number>>;
+	exhausted?: 'QUOTA' | 'HEAP' | 'DISK';
 	backup?: { problems?: string[] };
 	max_txn_ops: number;
 	max_request_bytes: number;

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { load } from './page.js';
 
-const { alarmOwner, clusterState, disarmingOutcome, membersByName, votersWithout } = await load('data/cluster');
+const { alarmOwner, clusterState, disarmingOutcome, lacksMajority, membersByName, votersWithout } =
+	await load('data/cluster');
 
 const members = [{ ID: '1', name: 'm10' }, { ID: '2', name: 'm9' }, { ID: '18446744073709551615' }]
 	.map((member) => ({ member, healthy: true }));
@@ -15,6 +16,7 @@ test('the worst finding is the state of the cluster', () => {
 	assert.equal(label({ backup: {} }), 'Healthy');
 	assert.equal(label({ backup: { problems: ['away'] } }), 'Backup problem');
 	assert.equal(label({ warnings: ['slow'] }), 'Degraded');
+	assert.equal(label({ warnings: ['full'], exhausted: 'QUOTA' }), 'Full');
 	assert.equal(label({ warnings: ['slow'], alarms: [{}] }), 'Alarm');
 	assert.equal(label({ leader_id: undefined, alarms: [{}] }), 'No leader');
 	assert.equal(label({ leader_id: undefined, database: 'jdbc:postgresql:shop' }), 'No database');
@@ -28,16 +30,22 @@ test('a removal counts neither learners nor members that are down', () => {
 	assert.deepEqual(votersWithout({ members: all.slice(2) }, '2'), { voters: 2, down: 1, tolerated: -1 });
 });
 
+test('a majority is more than half of the voting members', () => {
+	const of = (...states) => states.map((healthy) => ({ member: {}, healthy }));
+	assert.equal(lacksMajority({ members: of(true, true, false) }), false);
+	const learner = { member: { isLearner: true }, healthy: true };
+	assert.equal(lacksMajority({ members: [...of(true, false), learner] }), true);
+	assert.equal(lacksMajority({ members: of(true, false), database: 'jdbc:postgresql:shop' }), false);
+});
+
 test('disarming tells whether the store is still full', () => {
 	const alarm = { alarm: 'NOSPACE', memberID: '1' };
-	const isFull = (overview, disarmed = alarm) => disarmingOutcome(overview, disarmed).includes('still full');
-	const resources = { database_bytes: 99, in_use_bytes: 10, quota_bytes: 100 };
+	const isFull = (overview, disarmed = alarm) => disarmingOutcome(overview, [disarmed]).includes('still full');
 	assert.throws(() => isFull({ alarms: [alarm] }), /still full, so the alarm stays/);
-	assert.equal(isFull({ alarms: [{ ...alarm, memberID: '2' }], resources: { database_bytes: 99 } }), false);
-	assert.equal(isFull({ resources }), true);
-	assert.equal(isFull({ resources, oldest: {} }), false);
-	assert.equal(isFull({ resources }, { ...alarm, alarm: 'CORRUPT' }), false);
-	assert.equal(isFull({ resources: { store_heap_bytes: 99, store_heap_max_bytes: 100 } }), true);
+	assert.throws(() => isFull({ alarms: [{ ...alarm, memberID: '2' }] }), /still full, so the alarm stays/);
+	assert.equal(isFull({ resources: { database_bytes: 99, quota_bytes: 100 } }), false);
+	assert.equal(isFull({ exhausted: 'QUOTA' }), true);
+	assert.equal(isFull({ exhausted: 'HEAP' }, { ...alarm, alarm: 'CORRUPT' }), false);
 	assert.equal(isFull({}, { alarm: 'NOSPACE' }), true);
 });
 

@@ -15,13 +15,14 @@ test('a prefix ends where etcd ends it', () => {
 
 test('ranges are described by their kind', () => {
 	const texts = [undefined, 'b', 'c', '\0'].map((end) => describe(ofRequest({ key: 'a', range_end: end })));
-	assert.deepEqual(texts, ['a', 'a*', 'a up to c', 'from a']);
+	assert.deepEqual(texts, ['the key a', 'the prefix a', 'the keys from a up to c', 'the keys from a on']);
 	assert.equal(describe(ofPrefix('')), 'all keys');
 });
 
 test('a range is cut to what the user may read', () => {
 	session.overview = { viewer: { readable: [{ range_end: 'b1' }, ofKey('b2'), { key: 'b7' }] } };
-	assert.deepEqual(readableParts(ofPrefix('b')).map(describe), ['b up to b1', 'b2', 'b7 up to c']);
+	assert.deepEqual(readableParts(ofPrefix('b')).map(describe),
+		['the keys from b up to b1', 'the key b2', 'the keys from b7 up to c']);
 	assert.deepEqual(readableParts(ofPrefix('b1')), []);
 	assert.deepEqual([ofKey('b2'), ofPrefix('b2'), ofPrefix('\xff')].map(mayRead), [true, false, true]);
 });

@@ -141,7 +141,7 @@ class ApplicationTests {
 		this.tab.agree("Resume");
 		expect(job).not().containsText("paused");
 
-		client.put("elected/shop/1", "an older release");
+		client.put("elected/shop/1", "without a list");
 		this.tab.press(job, "Pause");
 		this.tab.press(this.tab.dialog(), "Pause");
 		expect(this.tab.dialog()).containsText("would ignore the pause");
@@ -210,7 +210,7 @@ class ApplicationTests {
 		this.tab.show("maintenance").press("Download");
 		assertThat(this.tab.page.waitForDownload(() -> this.tab.agree("Download")).path()).isNotEmptyFile();
 		TOKENS.remove("valid");
-		expect(this.tab.find("kv-login")).containsText("Your login has expired");
+		expect(this.tab.find("kv-login")).containsText("The application no longer accepts your login");
 	}
 
 	@Test

@@ -1,7 +1,12 @@
 package dev.kvserver.browser;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,6 +28,7 @@ import dev.kvserver.server.options.PortOptions;
 import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** A server in memory with the console, and a client with all permissions. */
 final class ConsoleServer implements AutoCloseable {
@@ -59,10 +65,15 @@ final class ConsoleServer implements AutoCloseable {
 	 * may write flags/, and read config/orders/.
 	 */
 	static KvServerOptions.Builder withUsers() {
+		return withUsers("simple");
+	}
+
+	/** The same users, with a type of token as in etcd's {@code --auth-token}. */
+	static KvServerOptions.Builder withUsers(String token) {
 		AuthDeclaration users = AuthDeclaration.ENABLED.withUser("root", new DeclaredUser("root", null, Set.of()))
 			.withRole("flags", new DeclaredRole(Set.of("flags/", "config/orders/"), Set.of("flags/")))
 			.withUser("editor", new DeclaredUser("editor", null, Set.of("flags")));
-		return options().auth(AuthOptions.builder().bcryptCost(4).declaration(users).build());
+		return options().auth(AuthOptions.builder().token(token).bcryptCost(4).declaration(users).build());
 	}
 
 	/** Adds the console to a server that is listening, and returns its URL. */
@@ -83,6 +94,17 @@ final class ConsoleServer implements AutoCloseable {
 
 	long revision() {
 		return this.server.status().revision();
+	}
+
+	/** Makes a call over the JSON gateway, without a login. */
+	void post(String path, String json) throws IOException, InterruptedException {
+		try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+			URI uri = URI.create("http://localhost:" + this.server.port() + "/v3/" + path);
+			HttpResponse<String> response = http.send(
+					HttpRequest.newBuilder(uri).POST(HttpRequest.BodyPublishers.ofString(json)).build(),
+					HttpResponse.BodyHandlers.ofString());
+			assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+		}
 	}
 
 	/** The value of a key as text, {@code null} if there is no such key. */

@@ -1,12 +1,17 @@
 package dev.kvserver.browser;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
 import com.microsoft.playwright.Locator;
+import dev.kvserver.backup.BackupLocation;
+import dev.kvserver.backup.BackupOptions;
 import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.options.AutopilotOptions;
+import dev.kvserver.server.options.StoreOptions;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,10 +23,16 @@ class DeadMemberTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	void eachMemberShowsItAsDownAndCountsWithoutIt(boolean autopilot, @TempDir Path directory) {
+	void eachMemberShowsItAsDownAndCountsWithoutIt(boolean autopilot, @TempDir Path directory) throws IOException {
+		Path vault = Files.createDirectories(directory.resolve("vault/timelines")).getParent();
 		// Starting Chromium beside the cluster could cause an election.
 		new Tab("http://localhost/").close();
 		try (ServerCluster cluster = new ServerCluster(directory, 3)) {
+			BackupOptions backup = BackupOptions.builder(BackupLocation.of("file:" + vault)).build();
+			cluster.customize((options) -> options.store(StoreOptions.builder()
+				.dataDirectory(options.build().store().dataDirectory())
+				.backup(backup)
+				.build()));
 			for (int member = 0; member < 3; member++) {
 				cluster.launch(member, (peers) -> peers.electionTimeout(Duration.ofSeconds(3))
 					.autopilot(autopilot ? AutopilotOptions.builder().build() : null));
@@ -34,11 +45,23 @@ class DeadMemberTests {
 			try (Tab ofLeader = new Tab(urls.get(leader)).mayFail("inspect/overview");
 					Tab ofFollower = new Tab(urls.get(follower))) {
 				expect(ofFollower.show("overview").find(".top .state")).hasText("Healthy");
+				ofLeader.show("maintenance").press(member(ofLeader, ServerCluster.name(leader)), "Remove");
+				expect(ofLeader.dialog()).containsText("serves the console that you are using");
+				ofLeader.agree("Cancel");
+				ofLeader.press(member(ofLeader, dead), "Make leader");
+				expect(ofLeader.dialog()).containsText("Writes wait for a moment");
 				cluster.kill((leader + 2) % 3);
+				expect(ofLeader.dialog()).containsText(dead + " is down");
+				expect(ofLeader.find("dialog button.primary")).isDisabled();
+				ofLeader.agree("Cancel");
 				for (Tab tab : List.of(ofFollower, ofLeader)) {
 					showsAsDown(tab, dead);
 					refusesToLoseTheMajority(tab, dead, ServerCluster.name(follower));
 				}
+				ofFollower.press("Back up now");
+				expect(ofFollower.dialog()).containsText("Only the leader makes backups");
+				expect(ofFollower.find("dialog button.primary")).isDisabled();
+				ofFollower.agree("Cancel");
 				ofFollower.press("Make leader");
 				expect(ofFollower.dialog()).containsText("Open the console of " + ServerCluster.name(leader));
 				expect(ofFollower.dialog().locator("a")).containsText(":" + cluster.get(leader).port());
@@ -47,6 +70,10 @@ class DeadMemberTests {
 				cluster.stop(leader);
 				expect(ofFollower.main()).containsText("The cluster has no leader");
 				expect(ofFollower.find("td button:has-text('Make leader')")).hasCount(0);
+				expect(ofFollower.find(".notice.bad")).containsText("recovery.md");
+				ofFollower.press(member(ofFollower, dead), "Remove");
+				expect(ofFollower.dialog()).containsText("No member can be removed");
+				expect(ofFollower.dialog()).containsText("recovery.md");
 			}
 		}
 	}
@@ -56,6 +83,7 @@ class DeadMemberTests {
 		expect(tab.find(".top .state")).hasText("Degraded");
 		expect(tab.find(".notice")).containsText(dead);
 		expect(tab.find(".notice")).containsText("The cluster can bear no further failure");
+		expect(tab.find(".notice")).not().containsText("Exception");
 		expect(tab.find(".tile b").first()).hasText("0");
 	}
 

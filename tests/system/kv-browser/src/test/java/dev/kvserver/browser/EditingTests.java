@@ -37,6 +37,22 @@ class EditingTests {
 	}
 
 	@Test
+	void tabTypesATabAndLeavesTheEditorAfterEscape() {
+		this.tab.show("keys?key=table").edit("a");
+		expect(this.tab.main()).containsText("press Esc and then Tab");
+		this.tab.page.keyboard().press("Tab");
+		this.tab.page.keyboard().type("b");
+		this.tab.page.keyboard().press("Escape");
+		expect(this.tab.editor()).isFocused();
+		this.tab.page.keyboard().press("Tab");
+		// Without a later control, Firefox keeps the element active while its own bars
+		// have the focus.
+		expect(this.tab.find("kv-editor .cm-focused")).hasCount(0);
+		save(this.tab);
+		assertThat(this.kv.get("table")).isEqualTo("a\tb");
+	}
+
+	@Test
 	void aKeyIsCreatedChangedAndDeletedAndTheTreeFollows() {
 		expect(this.tab.show("keys").main()).containsText("The store is empty");
 		this.tab.press("New key");

@@ -150,11 +150,15 @@ class OperationTests {
 			expect(tab.row("later")).isVisible();
 
 			tab.show("maintenance").press("Compact");
-			tab.field("Oldest revision").fill(Long.toString(restarted - 10));
+			tab.field("Oldest revision").fill(Long.toString(before + 1));
 			tab.agree("Compact");
-			assertThat(kv.server.status().compactRevision()).isPositive().isLessThan(before);
-			expect(tab.find(".toasts"))
-				.hasText("The history begins at revision " + kv.server.status().compactRevision() + ".");
+			assertThat(kv.server.status().compactRevision()).isEqualTo(before);
+			expect(tab.find(".toasts")).containsText("A restart has skipped revision " + (before + 1));
+			expect(tab.find(".toasts")).containsText("The history begins at revision " + before + ".");
+			expect(tab.find(".task:has-text('Compaction')")).containsText("begins at revision " + before);
+			tab.press("Compact");
+			tab.enter("Oldest revision", Long.toString(before + 2));
+			expect(tab.dialog()).containsText("There is no history to discard before that gap");
 		}
 	}
 
@@ -162,6 +166,8 @@ class OperationTests {
 	void theAdviceOfAccessEnablesAuthentication() {
 		try (ConsoleServer kv = new ConsoleServer(); Tab tab = new Tab(kv.url()).mayFail("")) {
 			Locator commands = tab.show("access").find(".notice code:has-text('etcdctl')");
+			expect(tab.find(".notice")).containsText("Run etcdctl");
+			expect(tab.find(".notice")).not().containsText("kv.server");
 			for (int left = 3; left > 0; left--) {
 				tab.press("Refresh");
 				expect(commands).hasCount(left);
@@ -289,6 +295,10 @@ class OperationTests {
 			tab.press("Disarm");
 			tab.agree("Disarm");
 			expect(tab.find(".toasts")).containsText("the store is still full");
+			expect(tab.find(".top .state.bad")).hasText("Full");
+			expect(tab.show("overview").find(".notice")).containsText("The store is full");
+			expect(tab.find(".gauges .bar.bad")).hasCount(1);
+			tab.show("maintenance");
 
 			kv.client.deleteAll("a");
 			assertThatException().isThrownBy(() -> kv.client.put("b", "x".repeat(200_000)));

@@ -145,7 +145,7 @@ class SafetyTests {
 			root.field("Password").fill("next");
 			root.agree("Change");
 		}
-		expect(this.tab.find("kv-login")).containsText("Your login has expired");
+		expect(this.tab.find("kv-login")).containsText("your user or its password was changed");
 		expect(this.tab.dialog()).hasCount(0);
 		this.tab.enter("Password", "next");
 		expect(this.tab.find("kv-login")).hasCount(0);
@@ -164,7 +164,7 @@ class SafetyTests {
 			root.field("Password").fill("next");
 			root.agree("Change");
 		}
-		expect(this.tab.find("kv-login")).containsText("Your login has expired");
+		expect(this.tab.find("kv-login")).containsText("your user or its password was changed");
 		expect(this.tab.main()).isEmpty();
 		Waiting.await("the end of the watch").until(() -> this.kv.server.status().watches().watchers() == 0);
 		this.tab.enter("Password", "next");
@@ -181,9 +181,10 @@ class SafetyTests {
 		grant("READWRITE", "stock/");
 		grant("READ", "stock/v");
 		expect(this.tab.find(".toasts"))
-			.containsText("The role may read stock/v*. It may still read and write stock/*.");
+			.containsText("The role may read the prefix stock/v. It may still read and write the prefix stock/.");
 		grant("READ", "stock/");
-		expect(this.tab.row("warehouse").locator(".badge")).hasText(new String[] { "read stock/*", "read stock/v*" });
+		expect(this.tab.row("warehouse").locator(".badge"))
+			.hasText(new String[] { "read the prefix stock/", "read the prefix stock/v" });
 	}
 
 	@Test
@@ -200,11 +201,11 @@ class SafetyTests {
 			expect(clerk.show("keys?prefix=stock/").find("kv-folder header")).containsText("1 key");
 			expect(clerk.find("kv-folder header")).not().containsText("Delete");
 			grant("READ", "stock/");
-			expect(this.tab.row("warehouse").last()).containsText("read and write stock/*");
+			expect(this.tab.row("warehouse").last()).containsText("read and write the prefix stock/");
 		}
 		Locator users = this.tab.show("access?key=stock/1").find(".card:has-text('Who can write') td b");
 		expect(users).hasText(new String[] { "clerk", "root" });
-		this.tab.press("Revoke read and write stock/*");
+		this.tab.press("Revoke read and write the prefix stock/");
 		expect(this.tab.dialog()).containsText("This affects clerk");
 		this.tab.agree("Revoke");
 		expect(users).hasText(new String[] { "root" });
@@ -218,7 +219,7 @@ class SafetyTests {
 		this.tab.field("Permission").selectOption(type);
 		this.tab.dialog().locator("[name=key]").fill(prefix);
 		this.tab.agree("Grant");
-		expect(this.tab.main()).containsText(prefix + "*");
+		expect(this.tab.main()).containsText("the prefix " + prefix);
 	}
 
 	private static void addUser(Tab root, String name, String role) {

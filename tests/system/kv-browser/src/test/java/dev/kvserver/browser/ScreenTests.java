@@ -145,8 +145,16 @@ class ScreenTests {
 	void loadShowsPrefixesAndWatchers() {
 		this.tab.show("load");
 		expect(this.tab.find(".card:has-text('Large prefixes') tbody tr").first()).containsText("orders/");
-		expect(this.tab.row("flags/*")).containsText("this application");
+		expect(this.tab.row("the prefix flags/")).containsText("this application");
 		whileReading(() -> this.tab.find(".card:has-text('Hot prefixes') tbody tr:has-text('stock/')").count() > 0);
+	}
+
+	@Test
+	void onAPhoneATappedKeyComesIntoView() {
+		this.tab.page.setViewportSize(375, 600);
+		this.tab.show("keys?prefix=flags/").find("[role=treeitem]:has-text('dark-mode')").last().click();
+		expect(this.tab.editor()).hasText("on");
+		expect(this.tab.editor().locator(".cm-line")).isInViewport();
 	}
 
 	@Test

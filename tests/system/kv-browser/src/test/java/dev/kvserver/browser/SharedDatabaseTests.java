@@ -10,10 +10,12 @@ import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.jdbc.internal.pool.StorePool;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.testing.DatabaseServer;
 import dev.kvserver.testing.Postgres;
 import dev.kvserver.testing.TcpProxy;
+import dev.kvserver.testing.Waiting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -80,6 +82,21 @@ class SharedDatabaseTests {
 	}
 
 	@Test
+	void aLoginDuringAnOutageNamesItAndWarnsOfNoChange() {
+		try (TcpProxy proxy = new TcpProxy(POSTGRES.port());
+				ConsoleServer kv = start(ConsoleServer.withUsers(), proxy.port());
+				Tab tab = new Tab(kv.url()).mayFail("")) {
+			Waiting.await("the users").until(() -> kv.server.health().reason().isEmpty());
+			tab.show("").field("User").fill("root");
+			proxy.hold();
+			Waiting.await("the outage").until(() -> kv.server.status().leaderId() == 0);
+			tab.enter("Password", "root");
+			expect(tab.find("kv-login .notice span")).hasText("The server cannot use its database.");
+			proxy.release();
+		}
+	}
+
+	@Test
 	void anAlarmHasARemedyForThisStore() {
 		try (ConsoleServer kv = start("first", POSTGRES.port()); Tab tab = new Tab(kv.url())) {
 			ServerInternals.of(kv.server).controls().alarm(AlarmType.CORRUPT, true, Duration.ofSeconds(30));
@@ -99,14 +116,17 @@ class SharedDatabaseTests {
 	}
 
 	private ConsoleServer start(String name, int port) {
+		return start(ConsoleServer.options().name(name), port);
+	}
+
+	private ConsoleServer start(KvServerOptions.Builder options, int port) {
 		HikariConfig config = new HikariConfig();
 		config.setJdbcUrl(POSTGRES.url(this.database, port) + "?password=" + DatabaseServer.PASSWORD);
 		config.setUsername(DatabaseServer.USER);
 		StorePool pool = new StorePool(config);
 		this.pools.add(pool);
 		JdbcDatabase location = JdbcDatabase.builder(pool).build();
-		return new ConsoleServer(
-				ConsoleServer.options().name(name).store(StoreOptions.builder().database(location).build()), false);
+		return new ConsoleServer(options.store(StoreOptions.builder().database(location).build()), false);
 	}
 
 }

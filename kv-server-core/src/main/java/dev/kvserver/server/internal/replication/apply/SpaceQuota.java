@@ -9,6 +9,7 @@ import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.index.Footprint;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.options.StoreOptions;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the space that the store can use. Reading the size of the storage for each put
@@ -61,6 +62,9 @@ public final class SpaceQuota {
 	 * again.
 	 */
 	private volatile boolean reached;
+
+	/** The size of the last request that the quota has rejected. */
+	private volatile long rejectedBytes;
 
 	/**
 	 * Creates the quota.
@@ -215,6 +219,28 @@ public final class SpaceQuota {
 	}
 
 	/**
+	 * Returns the limit for which writes are rejected now, whether or not an alarm is
+	 * active, or {@code null} if there is none. Writes fill the quota only up to their
+	 * own size, so it counts as reached while the last rejected write would not fit. That
+	 * does not apply to a write that is large in relation to the quota.
+	 */
+	public @Nullable Resource exhausted() {
+		if (this.diskRoomBytes < 0) {
+			return Resource.DISK;
+		}
+		if (isHeapFull()) {
+			return (this.memory.fullest().source() == HeapQuota.Source.QUOTA) ? Resource.QUOTA : Resource.HEAP;
+		}
+		return isOverQuota(Math.min(this.rejectedBytes, this.maxBytes / 16)) ? Resource.QUOTA : null;
+	}
+
+	/** Returns the size that counts against {@link #declaredBytes()}. */
+	public long declaredUseBytes() {
+		HeapQuota.Limit shared = this.memory.quota();
+		return (shared != null) ? this.memory.bytes(shared) : sizeBytes();
+	}
+
+	/**
 	 * Reads the storage size again, since requests without a cost also make the storage
 	 * grow.
 	 */
@@ -294,6 +320,7 @@ public final class SpaceQuota {
 			return false;
 		}
 		this.reached = true;
+		this.rejectedBytes = bytes;
 		this.exceeded.run();
 		this.onShortage.run();
 		return true;
@@ -312,6 +339,13 @@ public final class SpaceQuota {
 		long size = this.sizeBytes.getAsLong();
 		this.estimate.compareAndSet(estimated, size);
 		return size + bytes < this.maxBytes;
+	}
+
+	/** What the data of a store can use up. */
+	public enum Resource {
+
+		QUOTA, HEAP, DISK
+
 	}
 
 }

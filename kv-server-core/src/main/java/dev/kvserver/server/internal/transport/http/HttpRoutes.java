@@ -185,7 +185,7 @@ public final class HttpRoutes {
 		if (redirect != null) {
 			return HttpRoute.always(redirect(method, redirect));
 		}
-		String path = current(target.routed());
+		String path = (this.pages != null) ? this.pages.resolve(current(target.routed())) : current(target.routed());
 		Table now = this.table;
 		TreeMap<String, HttpRoute> byMethod = now.routes().get(path);
 		if (byMethod == null) {

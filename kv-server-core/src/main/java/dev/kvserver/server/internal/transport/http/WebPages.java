@@ -35,6 +35,14 @@ public final class WebPages {
 		return path.startsWith(this.files.prefix());
 	}
 
+	/**
+	 * Returns the path of the route that serves a path. The pages get {@code /health}
+	 * below their API, since a proxy may pass on nothing else.
+	 */
+	String resolve(String path) {
+		return (contains(path) && path.equals(this.api.prefix() + "health")) ? "/health" : path;
+	}
+
 	/** Whether a path is the prefix without its last slash. */
 	boolean lacksSlash(String path) {
 		return this.files.prefix().length() == path.length() + 1 && this.files.prefix().startsWith(path);

@@ -72,8 +72,21 @@ public final class LimitedReads {
 		CallerRanges caller = this.authorizer.ranges(credentials);
 		T response = read.apply(caller);
 		counted.memory().add(response.getSerializedSize());
-		this.authorizer.checkUnchanged(caller.info());
+		requireSamePermissions(caller, credentials);
 		counted.done(response);
+	}
+
+	/**
+	 * Unlike etcd's reads, these do not fail because another user or role has changed.
+	 */
+	private void requireSamePermissions(CallerRanges before, Credentials credentials) {
+		if (before.info().isAnonymous()) {
+			return;
+		}
+		CallerRanges now = this.authorizer.ranges(credentials);
+		if (now.root() != before.root() || !now.readable().equals(before.readable())) {
+			throw EtcdError.AUTH_OLD_REVISION.exception();
+		}
 	}
 
 	private synchronized Completion admit(String user, Completion call) {

@@ -17,6 +17,7 @@ import dev.kvserver.proto.inspectpb.Interval;
 import dev.kvserver.proto.inspectpb.LoadRequest;
 import dev.kvserver.proto.inspectpb.LoadResponse;
 import dev.kvserver.proto.inspectpb.OverviewResponse;
+import dev.kvserver.proto.inspectpb.OverviewResponse.Exhausted;
 import dev.kvserver.proto.inspectpb.Resources;
 import dev.kvserver.proto.inspectpb.Settings;
 import dev.kvserver.proto.inspectpb.SlowRequest;
@@ -76,6 +77,7 @@ final class MemberInspection {
 		KvServerStatus status = StatusReader.read(this.engine, this.options, this.clientUrls.get());
 		KvClusterStatus autopilotStatus = this.cluster.get();
 		KvDatabase database = this.options.store().database();
+		Exhausted exhausted = exhausted();
 		OverviewResponse.Builder response = OverviewResponse.newBuilder()
 			.setViewer(viewer(caller))
 			.setMemberId(status.memberId())
@@ -83,7 +85,8 @@ final class MemberInspection {
 			.setRelease(status.version())
 			.setNowMillis(this.engine.clock().now().toEpochMilli())
 			.setDurable(database != null || this.engine.data() instanceof OpenedData.OnDisk)
-			.addAllWarnings(warnings(autopilotStatus))
+			.addAllWarnings(warnings(autopilotStatus, exhausted))
+			.setExhausted(exhausted)
 			.addAllAlarms(status.alarms())
 			.setMaxTxnOps(this.options.maxTxnOps())
 			.setMaxRequestBytes(this.options.port().maxRequestBytes());
@@ -119,23 +122,35 @@ final class MemberInspection {
 			.build();
 	}
 
-	private List<String> warnings(@Nullable KvClusterStatus autopilotStatus) {
+	private Exhausted exhausted() {
+		return switch (this.engine.quota().exhausted()) {
+			case null -> Exhausted.NOTHING;
+			case QUOTA -> Exhausted.QUOTA;
+			case HEAP -> Exhausted.HEAP;
+			case DISK -> Exhausted.DISK;
+		};
+	}
+
+	private List<String> warnings(@Nullable KvClusterStatus autopilotStatus, Exhausted exhausted) {
 		boolean twoVoters = this.options.store().database() == null
 				&& StatusReader.hasTwoVoters(this.engine.membership().members());
 		List<String> memberWarnings = twoVoters ? List.of(StatusReader.TWO_VOTERS) : List.of();
 		List<String> clusterWarnings = (autopilotStatus != null) ? autopilotStatus.warnings() : memberWarnings;
 		return Stream
-			.concat(Stream.of(this.engine.healthReason(), spaceRemedy(autopilotStatus != null)),
+			.concat(Stream.of(this.engine.healthReason(), spaceRemedy(autopilotStatus != null, exhausted)),
 					clusterWarnings.stream())
 			.filter((warning) -> !warning.isEmpty())
 			.toList();
 	}
 
-	private String spaceRemedy(boolean autopilot) {
+	private String spaceRemedy(boolean autopilot, Exhausted exhausted) {
 		List<AlarmMember> alarms = this.engine.alarms().active(AlarmType.NOSPACE);
+		if (alarms.isEmpty()) {
+			return (exhausted != Exhausted.NOTHING) ? SpaceRemedy.withoutAlarm(this.options) : "";
+		}
 		boolean storedForMember = alarms.stream()
 			.anyMatch((alarm) -> alarm.getMemberID() != 0 && this.engine.alarms().isStored(alarm));
-		return alarms.isEmpty() ? "" : SpaceRemedy.of(this.options, autopilot, storedForMember);
+		return SpaceRemedy.of(this.options, autopilot, storedForMember);
 	}
 
 	private void describeKeys(CallerRanges caller, OverviewResponse.Builder response) {
@@ -160,6 +175,8 @@ final class MemberInspection {
 			.setInUseBytes(space.inUse())
 			.setHistoryBytes(this.engine.store().historySize().obsoleteBytes())
 			.setQuotaBytes((space.quota() == Long.MAX_VALUE) ? 0 : space.quota())
+			.setQuotaUsedBytes(this.engine.quota().declaredUseBytes())
+			.setHistoryKeptForBackups(this.engine.replication().keepsHistoryForBackups())
 			.setStoreHeapBytes(this.engine.heap().bytes(limit))
 			.setStoreHeapMaxBytes(limit.maxBytes())
 			.setHeapBytes(runtime.totalMemory() - runtime.freeMemory())

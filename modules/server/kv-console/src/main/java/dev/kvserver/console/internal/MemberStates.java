@@ -115,8 +115,11 @@ final class MemberStates {
 			case 1 -> "The cluster can bear 1 more failure";
 			default -> "The cluster can bear " + tolerated + " more failures";
 		};
-		return "This member gets no response from " + missing + ". " + effect
-				+ ". Start what is down, or remove it and add a new member if its data is lost";
+		// Without a majority, members can be neither removed nor added.
+		String ifLost = (tolerated < 0) ? "follow \"A lost majority\" in the manual (docs/operate/recovery.md)"
+				: "remove it and add a new member";
+		return "This member gets no response from " + missing + ". " + effect + ". Start what is down, or " + ifLost
+				+ " if its data is lost";
 	}
 
 }

@@ -1,5 +1,6 @@
 package dev.kvserver.console.internal;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -33,6 +34,12 @@ final class QueueListing {
 
 	private static final List<ByteString> SIDES = List.of(ByteString.copyFromUtf8("/read/"),
 			ByteString.copyFromUtf8("/write/"));
+
+	/**
+	 * Begins the keys of scheduled jobs, after the prefix of the elections. A candidate's
+	 * list of jobs ends in its lease, but is no place in a queue.
+	 */
+	private static final String JOBS = "%jobs/";
 
 	private static final Comparator<ByteString> BY_BYTES = ByteString.unsignedLexicographicalComparator();
 
@@ -73,7 +80,7 @@ final class QueueListing {
 	/** The prefix of a key's queue, {@code null} if it is in none. */
 	private static @Nullable ByteString queueOf(ByteString key, long lease) {
 		ByteString end = LockKeys.key(SLASH, lease);
-		if (!key.endsWith(end)) {
+		if (!key.endsWith(end) || key.toString(StandardCharsets.ISO_8859_1).contains(JOBS)) {
 			return null;
 		}
 		ByteString prefix = key.substring(0, key.size() - end.size() + 1);

@@ -9,9 +9,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.LongFunction;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.proto.etcdserverpb.AuthGrpc;
+import dev.kvserver.proto.etcdserverpb.AuthRoleAddRequest;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -282,6 +285,34 @@ class InspectServiceTests {
 			LeaseState all = stub.leases(LeasesRequest.newBuilder().setFirstId(9).build()).getLeases(0);
 			assertThat(List.of(all.getKeyCount(), (long) all.getKeysCount())).containsExactly(3L, 2L);
 			await("the memory is free").until(() -> server.engine().memory().bytes() == 0);
+		}
+	}
+
+	@Test
+	void theListsOfJobsAreNoQueues() {
+		try (InspectedServer server = open()) {
+			server.grant(1);
+			List.of("leaders/shop/1", "leaders/%jobs/shop/%lists/1", "eu/elected-%jobs/shop/%lists/1")
+				.forEach((key) -> server.put(key, "a", 1));
+			assertThat(server.anonymous().queues(QueuesRequest.getDefaultInstance()).getQueuesList())
+				.extracting(Queue::getPrefix)
+				.containsExactly(bytes("leaders/shop/"));
+		}
+	}
+
+	@Test
+	void aChangeOfOtherRolesFailsNoRead() {
+		try (InspectedServer server = open()) {
+			server.enableAuth(List.of(List.of("a", "b")));
+			InspectGrpc.InspectBlockingStub reader = server.login("reader");
+			AuthGrpc.AuthBlockingStub root = AuthGrpc.newBlockingStub(server.login("root").getChannel());
+			CompletableFuture<Void> changes = CompletableFuture.runAsync(() -> IntStream.range(0, 300)
+				.forEach((i) -> root.roleAdd(AuthRoleAddRequest.newBuilder().setName("role" + i).build())));
+			do {
+				assertThat(outcome(() -> reader.overview(OverviewRequest.getDefaultInstance()))).isEqualTo("OK");
+			}
+			while (!changes.isDone());
+			changes.join();
 		}
 	}
 

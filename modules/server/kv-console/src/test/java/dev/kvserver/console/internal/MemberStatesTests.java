@@ -51,7 +51,9 @@ class MemberStatesTests {
 		assertThat(overview(status, null, 2, 3, 4).getWarningsList()).isEmpty();
 		assertThat(overview(status, null, 2, 3).getWarnings(0)).contains("from m4.", "bear 1 more failure.");
 		assertThat(overview(status, null, 2).getWarnings(0)).contains("from m3, m4.", "no further failure");
-		assertThat(overview(status(0, Map.of(), Set.of()), null).getWarnings(0)).contains("need a majority");
+		assertThat(overview(status(0, Map.of(), Set.of()), null).getWarnings(0))
+			.contains("need a majority", "recovery.md")
+			.doesNotContain("remove");
 	}
 
 	@Test

@@ -12,12 +12,12 @@ import { printableName } from './core/bytes.js';
 import { count } from './core/format.js';
 import { currentRoute, link, TOO_LONG } from './core/route.js';
 import { session } from './core/session.js';
-import { clusterState, serverTitle } from './data/cluster.js';
+import { clusterState, lacksMajority, serverTitle } from './data/cluster.js';
 import './screens/login.js';
 import { Component } from './ui/component.js';
 import { confirm, toast } from './ui/dialog.js';
 import { icon } from './ui/icons.js';
-import { badge, empty, notice } from './ui/parts.js';
+import { badge, empty, LOST_MAJORITY, notice } from './ui/parts.js';
 
 const GROUPS = {
 	Store: { overview: 'Overview', keys: 'Keys', history: 'History', live: 'Live' },
@@ -126,7 +126,8 @@ class Console extends Component {
 		const { leader_id: leader, database } = session.overview;
 		const cause = database ? 'This instance cannot use the database.' : 'The cluster has no leader.';
 		return leader ? nothing : notice('bad', html`<strong>${cause}</strong>
-			<span>Writes fail, and what you see can be outdated.</span>`);
+			<span>Writes fail, and what you see can be outdated.
+				${lacksMajority(session.overview) ? LOST_MAJORITY : nothing}</span>`);
 	}
 
 	#content() {

@@ -7,6 +7,16 @@
 const BYTES = /^(key|keys|value|prefix|range_end|separator|start|next|text|blob)$/;
 const NUMBER = /(^version|^lag|^term|^deleted|revision|TTL|_count|_bytes|_seconds|_millis|_micros)$/;
 
+/** The calls that change nothing. For a transaction, that depends on its operations. */
+const READ = /^(inspect\/(?!backup)|kv\/range|watch|lease\/timetolive|auth\/authenticate|.*\/(get|list|snapshot)$)/;
+
+/** The server rejects a call with this error if users or roles change while it runs, or if its JWT is outdated. */
+const AUTH_CHANGED = /^etcdserver: revision of auth store is old/;
+const MAX_AUTH_CHANGES = 3;
+
+const NO_RESPONSE = /no leader|timed out|leader changed/;
+const HEALTH_TIMEOUT_MILLIS = 2000;
+
 /**
  * The headers with the user's login. They are only in memory, since pages of the application can have the same origin.
  * @type {Record<string, string>}
@@ -15,6 +25,12 @@ let login = {};
 
 /** A failed call. The code is that of gRPC, and 0 if the server has not responded. */
 export class ApiError extends Error {
+	/** Whether the call was meant to change something. */
+	changes = false;
+
+	/** The reason that /health gives while the store does not respond, such as "DATABASE ERROR". */
+	outage = '';
+
 	/**
 	 * @param {number} code
 	 * @param {string} message
@@ -30,8 +46,17 @@ export class ApiError extends Error {
 	}
 
 	get needsLogin() {
-		return this.needsApplicationLogin
-			|| /^etcdserver: (user name is empty|invalid auth token|revision of auth store is old)/.test(this.message);
+		return this.needsApplicationLogin || this.isAuthChange
+			|| /^etcdserver: (user name is empty|invalid auth token)/.test(this.message);
+	}
+
+	get isAuthChange() {
+		return AUTH_CHANGED.test(this.message);
+	}
+
+	/** Whether the server runs, but has no response from its cluster or its database. */
+	get isOutage() {
+		return NO_RESPONSE.test(this.message);
 	}
 
 	/** Whether the same call can succeed later. */
@@ -96,11 +121,37 @@ export async function* stream(path, requests, signal) {
 async function post(path, requests, signal) {
 	const headers = { 'Content-Type': 'application/json', 'Grpc-Metadata-Kv-Client': 'console', ...login };
 	const body = requests.map(encode).join('\n');
-	const response = await connected(fetch(`api/${path}`, { method: 'POST', headers, body, signal }), signal);
-	if (!response.ok) {
-		throw failure(response, await connected(response.text(), signal));
+	for (let repetitions = 0; ; repetitions++) {
+		const response = await connected(fetch(`api/${path}`, { method: 'POST', headers, body, signal }), signal);
+		if (response.ok) {
+			return response;
+		}
+		const error = failure(response, await connected(response.text(), signal));
+		if (!error.isAuthChange || repetitions === MAX_AUTH_CHANGES) {
+			error.changes = !READ.test(path) && !requests.every(onlyReads);
+			error.outage = error.isOutage ? await outage() : '';
+			throw error;
+		}
 	}
-	return response;
+}
+
+/** @param {{ success?: RequestOp[] }} request */
+function onlyReads({ success }) {
+	return success?.every((operation) => 'request_range' in operation) ?? false;
+}
+
+/**
+ * Asks why the store does not respond. Unlike the overview, this needs no login.
+ * @returns {Promise<string>}
+ */
+async function outage() {
+	try {
+		const signal = AbortSignal.timeout(HEALTH_TIMEOUT_MILLIS);
+		const response = await fetch('api/health?exclude=NOSPACE&exclude=CORRUPT', { signal });
+		return (await response.json()).reason ?? '';
+	} catch {
+		return '';
+	}
 }
 
 /**

@@ -46,6 +46,9 @@ class Session extends EventTarget {
 	#timer;
 	#round = 0;
 
+	/** When the server has last accepted the login, on the clock of the browser. */
+	#acceptedMillis = 0;
+
 	/** @type {Credentials} */
 	#credentials = {};
 
@@ -70,13 +73,28 @@ class Session extends EventTarget {
 	/** Says how long the tokens of this login stay valid without the page. etcd's protocol cannot revoke them. */
 	get tokenLifetimes() {
 		const { token, authorization } = this.#credentials;
-		const idleSeconds = Number(document.documentElement.dataset.tokenSeconds);
-		const idle = `until it has not been used for ${duration(idleSeconds)}`;
+		const idle = `until it has not been used for ${duration(idleSeconds())}`;
 		return [
 			token && `Your token stays valid ${expiryOf(token) ?? idle}.`,
 			authorization?.startsWith('Bearer ')
 				&& `Your bearer token stays valid ${expiryOf(authorization) ?? 'for as long as its issuer allows'}.`,
 		].filter(Boolean).join(' ');
+	}
+
+	/** Says why the server refuses a login that it has accepted before, as far as its error and the time tell. */
+	get endOfLogin() {
+		const { token = '', authorization = '' } = this.#credentials;
+		const ofApplication = this.error?.needsApplicationLogin;
+		const idleEnd = ofApplication ? Infinity : this.#acceptedMillis + 1000 * idleSeconds();
+		if (Date.now() >= (expiryMillis(ofApplication ? authorization : token) || idleEnd)) {
+			return 'Your login has expired.';
+		}
+		if (ofApplication) {
+			return 'The application no longer accepts your login.';
+		}
+		return this.error?.isAuthChange
+			? 'Your user or its roles were changed, which has ended your login.'
+			: 'The server no longer accepts your login. It was restarted, or your user or its password was changed.';
 	}
 
 	/** The overview, for code that only runs after a login. A logout can interrupt such code. */
@@ -209,6 +227,7 @@ class Session extends EventTarget {
 		if (!this.error) {
 			this.#sample(this.overview, outcome);
 			this.overview = outcome;
+			this.#acceptedMillis = Date.now();
 			this.tick++;
 		}
 		if (!this.error?.needsLogin) {
@@ -258,8 +277,21 @@ function claimsOf(token) {
  * @param {string} token
  */
 function expiryOf(token) {
-	const millis = new Date(1000 * Number(claimsOf(token)?.exp)).getTime();
+	const millis = expiryMillis(token);
 	return millis ? `until ${time(millis)}` : undefined;
+}
+
+/**
+ * NaN if the token does not tell.
+ * @param {string} token
+ */
+function expiryMillis(token) {
+	return new Date(1000 * Number(claimsOf(token)?.exp)).getTime();
+}
+
+/** After how long a simple token expires if it is not used. */
+function idleSeconds() {
+	return Number(document.documentElement.dataset.tokenSeconds);
 }
 
 export const session = new Session();

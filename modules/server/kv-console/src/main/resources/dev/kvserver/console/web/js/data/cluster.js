@@ -2,9 +2,6 @@
 import { printableName } from '../core/bytes.js';
 import { hex } from '../core/format.js';
 
-/** From this share of a limit on, an alarm that is disarmed soon returns. */
-const FULL_SHARE = 0.9;
-
 /**
  * What an alarm means, and what to do. The remedy for NOSPACE depends on the settings, so it is among the warnings.
  * @param {Overview} overview
@@ -22,21 +19,18 @@ export function alarmMeaning({ database }, type) {
 }
 
 /**
- * Says what has become of an alarm that was disarmed. Throws an error if it is still there.
+ * Says what has become of the alarms of one type that were disarmed. Throws an error if one is still there.
  * @param {Overview} overview one that was read afterwards
- * @param {Alarm} disarmed
+ * @param {Alarm[]} disarmed
  */
-export function disarmingOutcome({ alarms = [], resources = {}, oldest }, { alarm, memberID }) {
-	if (alarms.some((each) => each.alarm === alarm && each.memberID === memberID)) {
+export function disarmingOutcome({ alarms = [], exhausted }, disarmed) {
+	const [{ alarm }] = disarmed;
+	if (alarms.some((each) => each.alarm === alarm)) {
 		const reason = alarm === 'NOSPACE' ? 'The store is still full' : 'The cause remains';
 		throw new Error(`${reason}, so the alarm stays.`);
 	}
-	// After a compaction, the quota does not count what a defragmentation would release.
-	const bytes = oldest ? resources.in_use_bytes : resources.database_bytes;
-	const full = [[bytes, resources.quota_bytes], [resources.store_heap_bytes, resources.store_heap_max_bytes]]
-		.some(([used = 0, limit = Infinity]) => used >= FULL_SHARE * limit);
 	// The alarm of the autopilot would have ended by itself if there were space.
-	return alarm === 'NOSPACE' && (full || !memberID)
+	return alarm === 'NOSPACE' && (exhausted || disarmed.some(({ memberID }) => !memberID))
 		? 'The alarm is disarmed, but the store is still full, so it will return.'
 		: 'The alarm is disarmed. It returns if its cause remains.';
 }
@@ -53,17 +47,29 @@ export function serverTitle({ database }) {
  * Returns a tone and a label for the whole cluster.
  * @param {Overview} overview
  */
-export function clusterState({ leader_id: leader, database, alarms, warnings, backup, members = [] }) {
+export function clusterState({ leader_id: leader, database, alarms, exhausted, warnings, backup, members = [] }) {
 	if (!leader) {
 		return { tone: 'bad', label: database ? 'No database' : 'No leader' };
 	}
 	if (alarms) {
 		return { tone: 'bad', label: 'Alarm' };
 	}
+	if (exhausted) {
+		return { tone: 'bad', label: 'Full' };
+	}
 	if (warnings || members.some(({ healthy }) => !healthy)) {
 		return { tone: 'warn', label: 'Degraded' };
 	}
 	return backup?.problems ? { tone: 'warn', label: 'Backup problem' } : { tone: 'good', label: 'Healthy' };
+}
+
+/**
+ * Whether so many voting members are down that no leader can be elected.
+ * @param {Overview} overview
+ */
+export function lacksMajority({ database, members = [] }) {
+	const voters = members.filter(({ member }) => !member.isLearner);
+	return !database && 2 * voters.filter(({ healthy }) => healthy).length <= voters.length;
 }
 
 /**
@@ -86,6 +92,14 @@ export function membersByName({ members = [] }) {
 	/** @type {(state: MemberState) => string} */
 	const name = ({ member }) => member.name ?? '';
 	return members.toSorted((a, b) => name(a).localeCompare(name(b), 'en', { numeric: true }));
+}
+
+/**
+ * The alarms by their type. Each member can have raised its own.
+ * @param {Overview} overview
+ */
+export function alarmsByType({ alarms = [] }) {
+	return Map.groupBy(alarms, ({ alarm }) => alarm);
 }
 
 /**

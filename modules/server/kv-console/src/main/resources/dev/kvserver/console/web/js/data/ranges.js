@@ -80,17 +80,18 @@ export function mayWrite(range) {
 }
 
 /**
- * As in "flags/*".
+ * As in "the prefix flags/". A star would be ambiguous, since a key can end with one.
  * @param {KeyRange} range
  */
 export function describe({ key, range_end: end }) {
 	if (!end) {
-		return key > '\0' ? `from ${printable(key)}` : 'all keys';
+		return key > '\0' ? `the keys from ${printable(key)} on` : 'all keys';
 	}
 	if (end === ofKey(key).range_end) {
-		return printable(key);
+		return `the key ${printable(key)}`;
 	}
-	return end === ofPrefix(key).range_end ? `${printable(key)}*` : `${printable(key)} up to ${printable(end)}`;
+	return end === ofPrefix(key).range_end
+		? `the prefix ${printable(key)}` : `the keys from ${printable(key)} up to ${printable(end)}`;
 }
 
 /**

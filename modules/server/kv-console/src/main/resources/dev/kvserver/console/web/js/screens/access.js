@@ -60,10 +60,11 @@ function disabledNotice(users) {
 		...(root?.roles.includes('root') ? [] : ['user grant-role root root']),
 		'auth enable',
 	].map((command, i) => html`${i > 0 ? ', then ' : nothing}<code>etcdctl ${command}</code>`);
+	const properties = html`Set <code>kv.server.auth.enabled</code> and <code>kv.server.auth.users.root.password</code>,
+		or run`;
 	return notice('warn', html`<strong>Authentication is disabled.</strong>
 		<span>Whoever can ${session.principal ? 'log in' : 'connect'} may read and write all keys.
-			Set <code>kv.server.auth.enabled</code> and <code>kv.server.auth.users.root.password</code>, or run
-			${commands}.</span>`);
+			${session.overview.application ? properties : 'Run'} ${commands}.</span>`);
 }
 
 function ownRanges() {

@@ -11,6 +11,11 @@ import { ACTIONS, badge, button, keyText, nothingFound, table } from '../ui/part
 
 const TONES = new Map([['running', 'info'], ['succeeded', 'good'], ['failed', 'bad'], ['unfinished', 'bad']]);
 
+const COLUMNS = ['Name', 'Role', 'Last turn', 'Outcome', 'Instance', 'Last success', ACTIONS];
+
+const FREQUENT = html`<p class="more">A frequent job runs so often that its scheduled turns have no record. Its instance
+	is the one that runs it now.</p>`;
+
 const COMMANDS = {
 	Run: { send: run, effect: 'A turn begins at once, or after the running one.', done: 'The turn is requested.' },
 	Pause: {
@@ -24,7 +29,7 @@ const COMMANDS = {
 /** @param {{ rows: Job[] }} jobs */
 export function jobTable({ rows }) {
 	return rows.length > 0
-		? table(['Name', 'Role', 'Last turn', 'Outcome', 'Instance', 'Last success', ACTIONS], rows.map(cells))
+		? html`${table(COLUMNS, rows.map(cells))}${rows.some((job) => job.frequent) ? FREQUENT : nothing}`
 		: nothingFound('No jobs', html`They are methods with <code>@KvLeaderOnly</code> and <code>@Scheduled</code>.`);
 }
 
@@ -36,14 +41,29 @@ function cells(job) {
 		job.record ? html`<a class="key" href=${link('keys', { key: job.key })}>${name}</a>`
 			: html`<span class="key">${name}</span>`,
 		keyText(job.role),
-		when(job.turn),
-		html`${badge(TONES.get(job.outcome) ?? '', keyText(job.outcome || 'unreadable'))}
+		job.frequent ? html`<small>no record</small>` : when(job.turn),
+		html`${job.frequent ? frequent(job) : outcome(job)}
+			${job.requested ? badge('info', 'requested') : nothing}
 			${job.paused ? badge('warn', 'paused') : nothing}`,
-		html`<span class="key">${keyText(job.instance)}</span>`,
-		when(job.lastSuccess),
+		html`<span class="key">${keyText(job.frequent ? job.runner : job.instance)}</span>`,
+		job.frequent ? '' : when(job.lastSuccess),
 		html`${job.scheduled && mayWrite(ofKey(job.key)) ? command('Run', job) : nothing}
 			${pausable ? command(job.paused ? 'Resume' : 'Pause', job) : nothing}`,
 	];
+}
+
+/** @param {Job} job */
+function outcome(job) {
+	return badge(TONES.get(job.outcome) ?? '', keyText(job.outcome || 'unreadable'));
+}
+
+/**
+ * The record of a frequent job only has a turn that was requested, which says nothing about the scheduled ones.
+ * @param {Job} job
+ */
+function frequent(job) {
+	const recorded = html`<div><small>Last recorded turn, at ${when(job.turn)}:</small> ${outcome(job)}</div>`;
+	return html`${badge('', 'frequent')} ${Number.isNaN(job.turn) ? nothing : recorded}`;
 }
 
 /** @param {number} millis */

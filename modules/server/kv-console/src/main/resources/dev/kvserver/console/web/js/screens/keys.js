@@ -24,6 +24,9 @@ class Keys extends Screen {
 		}),
 	});
 
+	/** Whether the selected key has changed, and was not shown yet. */
+	#reveal = false;
+
 	get #readablePrefix() {
 		const { key, prefix = '' } = this.parameters;
 		return session.overview.key_count < 0 ? key ?? prefix : '';
@@ -40,6 +43,20 @@ class Keys extends Screen {
 				${bytesField('Revision', typed, 'current', (next) => this.#change({ revision: next || undefined }))}`)}
 			${typed && !revision ? notice('warn', 'A revision is a number from 1 on. This is the present.') : nothing}
 			${revision ? this.#past(place) : this.#split(place)}`;
+	}
+
+	/** On a narrow screen, the selected key is below the tree, and has to be brought into view. */
+	updated(changed) {
+		const { key } = this.parameters;
+		const selected = changed.has('parameters') && key && key !== changed.get('parameters')?.key;
+		this.#reveal = Boolean(key) && (this.#reveal || selected);
+		const [side, detail] = this.querySelectorAll('.split > section');
+		if (this.#reveal && detail) {
+			this.#reveal = false;
+			if (detail.offsetTop > side.offsetTop + side.offsetHeight) {
+				detail.scrollIntoView();
+			}
+		}
 	}
 
 	#split(place) {

@@ -71,7 +71,7 @@ function logIn(method, name, secret) {
 
 function reason() {
 	if (session.error && session.overview && session.user) {
-		return 'Your login has expired.';
+		return `${session.endOfLogin} Log in again to return to this screen.`;
 	}
 	if (session.challenge?.needsApplicationLogin) {
 		return 'The application asks for a login.';

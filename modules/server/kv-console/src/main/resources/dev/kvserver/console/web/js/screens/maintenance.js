@@ -3,10 +3,10 @@ import { html, nothing } from 'lit';
 import { printableName } from '../core/bytes.js';
 import { hex, size } from '../core/format.js';
 import { session } from '../core/session.js';
-import { alarmMeaning, alarmOwner, membersByName, serverTitle } from '../data/cluster.js';
+import { alarmMeaning, alarmOwner, alarmsByType, membersByName, serverTitle } from '../data/cluster.js';
 import { backupCard, backupProblems } from '../ui/backup.js';
 import { Screen } from '../ui/component.js';
-import { ACTIONS, badge, card, empty, heading, notice, table, upOrDown, warnings } from '../ui/parts.js';
+import { ACTIONS, badge, card, empty, heading, notice, setting, table, upOrDown, warnings } from '../ui/parts.js';
 import * as dialogs from './maintenance/dialogs.js';
 
 const MEMBER_COLUMNS = ['Name', 'Role', 'State', 'Peers', 'Id', ACTIONS];
@@ -20,7 +20,7 @@ class Maintenance extends Screen {
 			return html`${title}<section class="card">${refusal}</section>`;
 		}
 		const alarms = overview.alarms
-			? table(['Alarm', serverTitle(overview), 'Meaning', ACTIONS], overview.alarms.map(alarmRow))
+			? table(['Alarm', serverTitle(overview), 'Meaning', ACTIONS], [...alarmsByType(overview)].map(alarmRow))
 			: html`<p class="more">No alarm is raised.</p>`;
 		const members = table(MEMBER_COLUMNS, membersByName(overview).map(memberRow));
 		return html`${title}
@@ -35,8 +35,8 @@ class Maintenance extends Screen {
 }
 
 function readOnlyNotice() {
-	return notice('info', html`<span>The console is read-only. <code>kv.console.read-only=false</code> or
-		<code>--console-read-only=false</code> allows changes.</span>`);
+	return notice('info', html`<span>The console is read-only.
+		${setting('kv.console.read-only=false', '--console-read-only=false')} allows changes.</span>`);
 }
 
 function tasks({ resources, revision, oldest_revision: oldest, name, database }) {
@@ -46,7 +46,8 @@ function tasks({ resources, revision, oldest_revision: oldest, name, database })
 			'All keys, their history, leases and users, in the format of etcd.',
 			html`<button @click=${dialogs.snapshot}>Download</button>`),
 		task('Compaction', `${size(resources.history_bytes)} of history`,
-			`Discards earlier versions of keys. The history begins at revision ${oldest}.`,
+			`Discards earlier versions of keys. The history begins at revision ${oldest}.`
+				+ (resources.history_kept_for_backups ? ` ${dialogs.KEPT_FOR_BACKUPS}` : ''),
 			button('Compact', dialogs.compact, revision > oldest)),
 		database ? nothing : task('Defragmentation', `${size(free)} to release`,
 			`Returns the space of compacted history on the member ${printableName(name)}.`,
@@ -66,10 +67,10 @@ function button(label, action, enabled = true, kind = '') {
 		: nothing;
 }
 
-function alarmRow(alarm) {
+function alarmRow([type, alarms]) {
 	const { overview } = session;
-	return [badge('bad', alarm.alarm), alarmOwner(overview, alarm.memberID), alarmMeaning(overview, alarm.alarm),
-		button('Disarm', () => dialogs.disarm(alarm))];
+	const owners = alarms.map(({ memberID }) => alarmOwner(overview, memberID)).join(', ');
+	return [badge('bad', type), owners, alarmMeaning(overview, type), button('Disarm', () => dialogs.disarm(type))];
 }
 
 function memberRow({ member, healthy }) {

@@ -4,7 +4,7 @@ import { count, duration, hex, integer, latency, period, short, size } from '../
 import { link } from '../core/route.js';
 import { session } from '../core/session.js';
 import { describeBudget } from '../data/budgets.js';
-import { alarmMeaning, alarmOwner, memberName, membersByName, serverTitle } from '../data/cluster.js';
+import { alarmMeaning, alarmOwner, alarmsByType, memberName, membersByName, serverTitle } from '../data/cluster.js';
 import { backupCard, backupProblems } from '../ui/backup.js';
 import '../ui/chart.js';
 import { Screen } from '../ui/component.js';
@@ -40,7 +40,7 @@ class Overview extends Screen {
 		return html`
 			${heading('Overview', `Cluster ${hex(overview.cluster_id)}, etcd ${overview.release}, `
 				+ `${level}data ${place(overview)}`)}
-			${(overview.alarms ?? []).map(alarm)}
+			${[...alarmsByType(overview)].map(alarm)}
 			${overview.warnings ? warnings(overview) : nothing}
 			${backupProblems(overview)}
 			<div class="tiles">${tiles(overview)}</div>
@@ -52,7 +52,7 @@ class Overview extends Screen {
 			${overview.database ? card('Instances', table(INSTANCE_COLUMNS, membersByName(overview).map(instanceRow)))
 				: card('Members', table(MEMBER_COLUMNS, positions(overview)))}
 			${overview.settings ? card('Settings', settingsFacts(overview)) : nothing}
-			${overview.resources ? card('Space', space(overview.resources)) : nothing}
+			${overview.resources ? card('Space', space(overview)) : nothing}
 			${overview.resources?.prefix_quotas ? card('Prefix quotas', prefixQuotas(overview.resources)) : nothing}
 			${overview.application?.budgets ? card('Budgets', budgets(overview.application.budgets)) : nothing}
 			${overview.backup ? backupCard(overview) : nothing}`;
@@ -80,8 +80,9 @@ function databaseFacts({ database, leader_id: leader, revision }) {
 	});
 }
 
-function alarm({ alarm: type, memberID }) {
-	return notice('bad', html`<strong>Alarm ${type} on ${alarmOwner(session.overview, memberID)}.</strong>
+function alarm([type, alarms]) {
+	const owners = alarms.map(({ memberID }) => alarmOwner(session.overview, memberID)).join(', ');
+	return notice('bad', html`<strong>Alarm ${type} on ${owners}.</strong>
 		<span>${alarmMeaning(session.overview, type)} <a href=${link('maintenance')}>Open Maintenance</a></span>`);
 }
 
@@ -206,29 +207,23 @@ function keepalive({
 		${maxIdle ? html`<p>A connection without calls is closed after <b>${time(maxIdle)}</b>.</p>` : nothing}`;
 }
 
-function space(resources) {
-	const history = `${size(resources.history_bytes)} of history`;
+/** Only the server knows whether a limit makes writes fail, so no share makes a gauge red. */
+function space({ resources, exhausted }) {
+	const stored = `${size(resources.database_bytes)} stored, ${size(resources.history_bytes)} of history`;
+	const tone = (limit) => (exhausted === limit ? 'bad' : '');
 	return html`<div class="gauges">
-		${gauge('Data', resources.database_bytes, resources.quota_bytes, history)}
-		${gauge('Heap of the store', resources.store_heap_bytes, resources.store_heap_max_bytes)}
+		${gauge('Data', resources.quota_used_bytes, resources.quota_bytes, tone('QUOTA'), stored)}
+		${gauge('Heap of the store', resources.store_heap_bytes, resources.store_heap_max_bytes, tone('HEAP'))}
 		${gauge('Heap of the JVM', resources.heap_bytes, resources.heap_max_bytes)}
 	</div>`;
 }
 
-function gauge(label, bytes = 0, maxBytes, note) {
-	const share = bytes / maxBytes;
+function gauge(label, bytes = 0, maxBytes, tone, note) {
 	return html`<div>
 		<span>${label} <small>${note}</small></span>
 		<span><b>${size(bytes)}</b> <small>${maxBytes ? `of ${size(maxBytes)}` : 'no limit'}</small></span>
-		${bar(share, toneOf(share))}
+		${bar(bytes / maxBytes, tone)}
 	</div>`;
-}
-
-function toneOf(share) {
-	if (share > 0.9) {
-		return 'bad';
-	}
-	return share > 0.75 ? 'warn' : '';
 }
 
 function prefixQuotas({ prefix_quotas: quotas, prefix_quota_count: total }) {
@@ -247,7 +242,7 @@ function quotaGauge({ prefix, used_bytes: bytes, limit_bytes: maxBytes = 0 }) {
 	return html`<div>
 		<a class="key" href=${link('keys', { prefix })}>${keyText(prefix)}</a>
 		<span><b>${size(bytes)}</b> <small>of ${size(maxBytes)}</small></span>
-		${bar(share, toneOf(share))}
+		${bar(share, bytes >= maxBytes ? 'bad' : '')}
 	</div>`;
 }
 

@@ -4,7 +4,8 @@ import { call } from '../core/api.js';
 import { duration } from '../core/format.js';
 import { session } from '../core/session.js';
 import { confirm } from './dialog.js';
-import { card, facts, notice } from './parts.js';
+import { openTheLeader } from './leader-link.js';
+import { card, facts, notice, setting } from './parts.js';
 
 export function backupProblems({ backup }) {
 	const lines = backup?.problems?.map((text) => html`<p>${text}</p>`);
@@ -16,8 +17,8 @@ export function backupCard({ backup, database, now_millis: now }) {
 		return card('Backups', html`<p class="more">The backups of the database include the store.</p>`);
 	}
 	if (!backup) {
-		return card('Backups', html`<p class="more">This member makes no backups. <code>kv.backup.location</code> or
-			<code>--backup-location</code> turns them on.</p>`);
+		return card('Backups', html`<p class="more">This member makes no backups.
+			${setting('kv.backup.location', '--backup-location')} turns them on.</p>`);
 	}
 	const ago = (millis) => (millis ? `${duration((now - millis) / 1000)} ago` : 'never');
 	const unarchivedSeconds = Math.ceil((backup.unarchived_millis ?? 0) / 1000);
@@ -31,11 +32,15 @@ export function backupCard({ backup, database, now_millis: now }) {
 }
 
 function backUp() {
+	const leads = () => session.overview.leader_id === session.overview.member_id;
 	confirm({
 		title: 'Back up now',
 		action: 'Back up',
-		body: () => html`<p>The leader archives all changes, and saves a snapshot to the location of the backups. It
-			keeps serving, and continues if you close this dialog.</p>`,
+		body: () => (leads()
+			? html`<p>This archives all changes, and saves a snapshot to the location of the backups. The server keeps
+				serving, and continues if you close this dialog.</p>`
+			: html`<p>Only the leader makes backups. ${openTheLeader()}</p>`),
+		ready: leads,
 		run: async () => {
 			const { archived_revision: revision } = await call('inspect/backup');
 			return `The backup reaches to revision ${revision}.`;

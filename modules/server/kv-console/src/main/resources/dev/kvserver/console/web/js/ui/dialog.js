@@ -11,7 +11,9 @@ const TOAST_MILLIS = 6000;
  *   load(signal, chosen)
  *                   optional: reads what the user has to see first
  *   choice          optional: the label of a checkbox, each change of which loads again
- *   body(loaded)    the content; its inputs have names
+ *   body(loaded, fields)
+ *                   the content; its inputs have names. It is rendered again with each input and, unless it shows
+ *                   what was loaded, with each overview
  *   ready(loaded)   optional: whether there is anything to do
  *   run(fields, loaded, { signal, report, repeated })
  *                   does it, and returns a message. If it throws an error, the dialog stays open and shows it.
@@ -23,7 +25,7 @@ const TOAST_MILLIS = 6000;
 export function confirm(options) {
 	const dialog = document.body.appendChild(document.createElement('dialog'));
 	const closed = new AbortController();
-	const state = { loading: Boolean(options.load), typed: '' };
+	const state = { loading: Boolean(options.load), typed: '', fields: {} };
 	const update = (changes) => render(content(options, Object.assign(state, changes), handlers), dialog);
 	let loads = 0;
 	const load = (chosen) => {
@@ -47,13 +49,14 @@ export function confirm(options) {
 	const handlers = {
 		cancel: () => dialog.close(),
 		type: (event) => update({ typed: event.target.value }),
+		input: (event) => update({ fields: fieldsOf(event.currentTarget) }),
 		choose(event) {
 			update({ loading: true, error: undefined });
 			load(event.target.checked);
 		},
 		async submit(event) {
 			event.preventDefault();
-			const fields = Object.fromEntries(new FormData(event.target));
+			const fields = fieldsOf(event.target);
 			const report = (progress) => update({ progress });
 			update({ running: true, error: undefined });
 			try {
@@ -79,9 +82,16 @@ export function confirm(options) {
 		closed.abort();
 		dialog.remove();
 	});
+	if (!options.load) {
+		session.addEventListener('change', () => session.overview && update({}), { signal: closed.signal });
+	}
 	update({});
 	dialog.showModal();
 	load(false);
+}
+
+function fieldsOf(form) {
+	return Object.fromEntries(new FormData(form));
 }
 
 function content(options, state, handlers) {
@@ -89,12 +99,12 @@ function content(options, state, handlers) {
 	const blocked = !ready || state.running || state.typed !== (options.typed ?? '');
 	const waiting = state.error ? nothing : html`<p class="loading" role="status">Loading…</p>`;
 	const working = state.running ? 'Working…' : nothing;
-	return html`<form @submit=${handlers.submit}>
+	return html`<form @submit=${handlers.submit} @input=${handlers.input}>
 		<h2>${options.title}</h2>
 		<div class="body">
 			${options.choice ? choiceField(options.choice, state.running, handlers.choose) : nothing}
-			${state.loading ? waiting : options.body(state.loaded)}
-			${ready && options.typed ? typedField(options.typed, handlers.type) : nothing}
+			${state.loading ? waiting : options.body(state.loaded, state.fields)}
+			${ready && options.typed ? typedField(options.typed, state.typed, handlers.type) : nothing}
 		</div>
 		${state.error ? problem(state.error) : nothing}
 		<footer>
@@ -112,9 +122,9 @@ function choiceField(label, disabled, onChange) {
 		<input type="checkbox" ?disabled=${disabled} @change=${onChange} @keydown=${ignoreEnter}> ${label}</label>`;
 }
 
-function typedField(text, onInput) {
+function typedField(text, typed, onInput) {
 	return html`<label class="field"><span>Type <code>${text}</code> to confirm</span>
-		<input autocomplete="off" spellcheck="false" @input=${onInput}></label>`;
+		<input autocomplete="off" spellcheck="false" .value=${typed} @input=${onInput}></label>`;
 }
 
 /** Shows a message for a few seconds. */

@@ -11,6 +11,9 @@ import { LineEnds, withLineFeeds } from '../data/line-ends.js';
 
 const LANGUAGES = { json, yaml, kubernetes: yaml };
 
+/** For how long after Escape the key Tab moves the focus. Any other key ends that, too. */
+const LEAVING_MILLIS = 60_000;
+
 const COLORS = HighlightStyle.define([
 	{ tag: tags.propertyName, color: 'var(--code-name)' },
 	{ tag: tags.string, color: 'var(--code-string)' },
@@ -85,6 +88,7 @@ class Editor extends ReactiveElement {
 			EditorView.domEventHandlers({ beforeinput: typeOverSelection }),
 			EditorView.lineWrapping,
 			EditorView.updateListener.of((update) => update.docChanged && this.#edited(update)),
+			keymap.of([{ key: 'Tab', run: typeTab }, { key: 'Escape', run: letTabLeave }]),
 			keymap.of([{ key: 'Enter', run: keepTabs, shift: keepTabs }, ...defaultKeymap, ...historyKeymap]),
 			/^\t/m.test(this.text) ? indentUnit.of('\t') : [],
 			LANGUAGES[this.format]?.() ?? [],
@@ -144,6 +148,20 @@ function keepTabs(view) {
 		const insert = `\n${/^[ \t]*/.exec(state.sliceDoc(state.doc.lineAt(from).from, from))[0]}`;
 		return { changes: { from, to, insert }, range: EditorSelection.cursor(from + insert.length) };
 	}), { userEvent: 'input', scrollIntoView: true });
+	return true;
+}
+
+/** @param {EditorView} view */
+function typeTab(view) {
+	if (!view.state.readOnly) {
+		view.dispatch(view.state.replaceSelection('\t'), { userEvent: 'input.type', scrollIntoView: true });
+	}
+	return !view.state.readOnly;
+}
+
+/** @param {EditorView} view */
+function letTabLeave(view) {
+	view.setTabFocusMode(LEAVING_MILLIS);
 	return true;
 }
 

@@ -15,7 +15,6 @@ const EXPLANATIONS = [
 		+ `which begins at revision ${session.overview.oldest_revision}.`],
 	[/future revision/, () => `This revision does not exist yet. The current one is ${session.revision}.`],
 	[/permission denied|^Access denied/i, () => 'Your roles or the settings of the server do not allow this.'],
-	[/no leader|timed out|leader changed/, () => 'The store has not responded. A change may still take effect.'],
 	[/space exceeded/, () => 'The store is full. Delete keys, then free their space under Maintenance.'],
 	[/too large/, () => 'The request is larger than the server allows.'],
 	[/too many requests/, () => 'The server is too busy for this at the moment.'],
@@ -24,8 +23,31 @@ const EXPLANATIONS = [
 		+ 'settings. The user root and its role cannot be removed while authentication is enabled.'],
 ];
 
+/** The reasons that /health gives. */
+const OUTAGES = new Map([
+	['DATABASE ERROR', 'The server cannot use its database.'],
+	['RAFT NO LEADER', 'The cluster has no leader.'],
+]);
+
+/** What to do if most members are down, since neither adding nor removing one works then. */
+export const LOST_MAJORITY = 'Start the members that are down. If their data is lost, follow "A lost majority" in the '
+	+ 'manual (docs/operate/recovery.md).';
+
+function explain(error) {
+	if (error.isOutage) {
+		const cause = OUTAGES.get(error.outage) ?? 'The store has not responded.';
+		return error.changes ? `${cause} A change may still take effect.` : cause;
+	}
+	return EXPLANATIONS.find(([pattern]) => pattern.test(error.message))?.[1]();
+}
+
+/** Names a setting as the program that serves the console knows it: a Spring application, or the command. */
+export function setting(property, flag) {
+	return html`<code>${session.overview.application ? property : flag}</code>`;
+}
+
 export function problem(error) {
-	const explanation = EXPLANATIONS.find(([pattern]) => pattern.test(error.message))?.[1]();
+	const explanation = explain(error);
 	const logIn = () => session.askForLogin(error);
 	return html`<div class="notice bad" role="alert">
 		<span>${explanation ?? error.message}</span>${explanation ? html`<code>${error.message}</code>` : nothing}

@@ -1,11 +1,13 @@
 /* The dialogs that change users and roles. */
-import { html } from 'lit';
+import { html, nothing } from 'lit';
 import { call } from '../../core/api.js';
 import { fromPrintable, printableName } from '../../core/bytes.js';
 import { contains, describe, ofPrefix, ofRequest, toRequest } from '../../data/ranges.js';
 import { confirm } from '../../ui/dialog.js';
 
 const TYPES = { READ: 'read', WRITE: 'write', READWRITE: 'read and write' };
+
+const SCOPES = { prefix: 'the keys with a prefix', key: 'a single key', all: 'all keys' };
 
 export function permissionText(permission) {
 	return `${TYPES[typeOf(permission)]} ${describe(ofRequest(permission))}`;
@@ -50,19 +52,35 @@ export function deleteRole({ name }, users) {
 
 export function grantPermission({ name }) {
 	const options = Object.entries(TYPES).map(([type, label]) => html`<option value=${type}>${label}</option>`);
-	const body = html`
+	const scopes = Object.entries(SCOPES).map(([scope, label]) => html`<option value=${scope}>${label}</option>`);
+	const body = (loaded, { scope = 'prefix', key = '' }) => html`
 		<label class="field">Permission<select name="type">${options}</select></label>
-		<label class="field">Key<input class="key" name="key" required spellcheck="false"></label>
-		<label><input type="checkbox" name="prefix" checked> All keys with this prefix</label>
+		<label class="field">Applies to<select name="scope">${scopes}</select></label>
+		${scope === 'all' ? nothing : html`<label class="field">${scope === 'key' ? 'Key' : 'Prefix'}
+			<input class="key" name="key" required spellcheck="false"></label>`}
+		${scope !== 'all' && key.endsWith('*') ? starQuestion(scope, key) : nothing}
 		<p>If the role may read and write exactly these keys, it only keeps what you choose.</p>`;
 	const title = `Grant a permission to ${printableName(name)}`;
-	confirm({ title, action: 'Grant', body: () => body, run: (fields) => grant(name, fields) });
+	confirm({ title, action: 'Grant', body, run: (fields) => grant(name, fields) });
+}
+
+/** People write a prefix as "app/*", but for the server, a star is an ordinary character. */
+function starQuestion(scope, key) {
+	const answer = (star) => html`<label><input type="radio" name="star" value=${star} required>
+		Grant ${describe(ofRequest(rangeOf({ scope, key, star })))}</label>`;
+	return html`<fieldset><legend>Does the star stand for any ending, or is it a part of the key?</legend>
+		${answer('wildcard')}${answer('literal')}</fieldset>`;
+}
+
+/** The fields of a permission for the keys that the user has chosen. */
+function rangeOf({ scope, key = '', star }) {
+	const bytes = fromPrintable(star === 'wildcard' ? key.replace(/\*+$/, '') : key);
+	return scope === 'key' && star !== 'wildcard' ? { key: bytes } : toRequest(ofPrefix(bytes));
 }
 
 /** Says what the role has afterwards, since its other permissions can allow more than was chosen. */
 async function grant(name, fields) {
-	const key = fromPrintable(fields.key);
-	const range = fields.prefix ? toRequest(ofPrefix(key)) : { key };
+	const range = rangeOf(fields);
 	const { perm: granted = [] } = await call('auth/role/get', { role: name });
 	// The server keeps one permission for a range, so reading and writing have to be joined.
 	const replaced = granted.find((each) => each.key === range.key && each.range_end === range.range_end);

@@ -12,6 +12,8 @@ import { masked } from '../../ui/difference.js';
 import { button, choice, empty, keyText, notice, problem } from '../../ui/parts.js';
 import { Query } from '../../ui/query.js';
 
+const KEYBOARD_HINT = html`<p class="more">Tab types a tab. To leave the editor, press Esc and then Tab.</p>`;
+
 /**
  * The editor for the KeyValue "stored", which is undefined for a new key. It follows the store until the user types.
  * From then on there is a draft, with the KeyValue that it began with. Saving only succeeds while that is current.
@@ -82,7 +84,8 @@ class Value extends Component {
 			</div>
 			${this.error ? problem(this.error) : nothing}
 			<kv-editor .text=${text} .format=${format} .readOnly=${!editable}
-				@edit=${({ target }) => this.#edit(target.text)}></kv-editor>`;
+				@edit=${({ target }) => this.#edit(target.text)}></kv-editor>
+			${editable ? KEYBOARD_HINT : nothing}`;
 	}
 
 	#actions(savable) {
