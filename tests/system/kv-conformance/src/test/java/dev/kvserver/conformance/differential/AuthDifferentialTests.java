@@ -152,7 +152,7 @@ class AuthDifferentialTests {
 					right.with("abcdefghijklmnop.1"));
 		}
 		else {
-			refreshSignedToken(user, left, right, where);
+			refreshSignedToken(user, left, right);
 			Outcome outcome = compare(where + " by " + user, call, as(user, left, this.leftTokens),
 					as(user, right, this.rightTokens))
 				.get(0);
@@ -168,9 +168,7 @@ class AuthDifferentialTests {
 	}
 
 	private void login(String user, String password, Connection left, Connection right, String where) {
-		Call call = Call.of(AuthGrpc.getAuthenticateMethod(),
-				AuthenticateRequest.newBuilder().setName(user).setPassword(password).build());
-		List<Outcome> outcomes = compare(where, call, left, right);
+		List<Outcome> outcomes = compare(where, authenticate(user, password), left, right);
 		if (outcomes.get(0).isOk()) {
 			this.leftTokens.put(user, ((AuthenticateResponse) outcomes.get(0).message()).getToken());
 			this.rightTokens.put(user, ((AuthenticateResponse) outcomes.get(1).message()).getToken());
@@ -184,15 +182,26 @@ class AuthDifferentialTests {
 	 * In etcd, any change of users outdates a JWT, which is a listed difference. The
 	 * candidate keeps getting the old token, and must answer as etcd does to a new one.
 	 */
-	private void refreshSignedToken(String user, Connection left, Connection right, String where) {
+	private void refreshSignedToken(String user, Connection left, Connection right) {
 		String password = this.signedLogins.get(user);
 		if (password != null) {
-			String old = this.rightTokens.get(user);
-			login(user, password, left, right, where + ", refreshing");
-			if (!isCandidateEtcd()) {
-				this.rightTokens.put(user, old);
+			refresh(user, password, left, this.leftTokens);
+			if (isCandidateEtcd()) {
+				refresh(user, password, right, this.rightTokens);
 			}
 		}
+	}
+
+	private static void refresh(String user, String password, Connection etcd, Map<String, String> tokens) {
+		Outcome outcome = etcd.run(authenticate(user, password));
+		if (outcome.isOk()) {
+			tokens.put(user, ((AuthenticateResponse) outcome.message()).getToken());
+		}
+	}
+
+	private static Call authenticate(String user, String password) {
+		return Call.of(AuthGrpc.getAuthenticateMethod(),
+				AuthenticateRequest.newBuilder().setName(user).setPassword(password).build());
 	}
 
 	private static boolean isCandidateEtcd() {
