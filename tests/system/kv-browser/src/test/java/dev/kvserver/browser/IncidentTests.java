@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -121,7 +121,7 @@ class IncidentTests {
 		int quotaBytes = 8 << 20;
 		StoreOptions store = StoreOptions.builder().dataDirectory(this.directory).quotaBytes(quotaBytes).build();
 		byte[] value = new byte[1 << 20];
-		new Random(1).nextBytes(value);
+		new SplittableRandom(1).nextBytes(value);
 		try (ConsoleServer kv = new ConsoleServer(ConsoleServer.options().store(store), false);
 				Tab tab = new Tab(kv.url())) {
 			// RocksDB releases some of the space by itself, at any time.
