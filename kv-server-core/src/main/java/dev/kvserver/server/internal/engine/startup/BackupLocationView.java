@@ -34,8 +34,7 @@ public record BackupLocationView(boolean pending, boolean unreachable, List<Owne
 
 		/** Names the timeline for the operator, with its state. */
 		String describe() {
-			return "the timeline " + this.head.name() + " " + this.head.history()
-				.describe(this.head.lastWrite(), (this.presence == Presence.ALIVE) ? "seen serving" : "not serving");
+			return this.head.describe((this.presence == Presence.ALIVE) ? "seen serving" : "not serving");
 		}
 
 	}

@@ -223,18 +223,30 @@ public record EpochHistory(Epochs epochs) {
 	 * @param activity whether the owner of this history is serving, such as "not serving"
 	 */
 	public String describe(Instant lastWrite, String activity) {
-		String written = describeLastWrite(lastWrite);
-		return "(revision %d, %s, %s)".formatted(revision(), written, activity);
+		return describe(lastWrite, "last write at about " + lastWrite.truncatedTo(ChronoUnit.SECONDS), activity);
 	}
 
-	private String describeLastWrite(Instant lastWrite) {
+	/**
+	 * Describes this history by what its backup knows. That is only a bound for the last
+	 * write: a change that was replayed after a crash is archived with the time of the
+	 * restart, and a timeline without changes has the time at which it began.
+	 * @param end the time of the backup's end; {@link Instant#EPOCH} if it is unknown
+	 * @param activity whether the owner of this history is serving, such as "not serving"
+	 */
+	public String describeArchived(Instant end, String activity) {
+		Instant bound = end.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
+		return describe(end, "last write in the backup at some time before " + bound, activity);
+	}
+
+	private String describe(Instant time, String lastWrite, String activity) {
+		return "(revision %d, %s, %s)".formatted(revision(), describeWrites(time, lastWrite), activity);
+	}
+
+	private String describeWrites(Instant time, String lastWrite) {
 		if (isUnused() && !isBlank()) {
 			return "no client has written since its recovery";
 		}
-		if (isBlank() || lastWrite.equals(Instant.EPOCH)) {
-			return "no known write";
-		}
-		return "last write at about " + lastWrite.truncatedTo(ChronoUnit.SECONDS);
+		return (isBlank() || time.equals(Instant.EPOCH)) ? "no known write" : lastWrite;
 	}
 
 	/**

@@ -9,7 +9,7 @@ import java.time.Instant;
  *
  * @param name the name of the timeline
  * @param history the writes of its owner
- * @param lastWrite when the last archived change was made
+ * @param lastWrite the latest time at which the last archived change can have been made
  * @param sequence a number that changes whenever the owner writes
  * @param responseTime the time within which a running owner writes in response to a
  * {@linkplain BackupDriver#probe probe}; zero if the owner shut down gracefully
@@ -25,6 +25,14 @@ public record TimelineHead(String name, EpochHistory history, Instant lastWrite,
 	 */
 	public boolean isAheadOf(EpochHistory data) {
 		return this.damaged ? this.history.revision() > data.revision() : data.lacksClientWritesOf(this.history);
+	}
+
+	/**
+	 * Describes the timeline for an operator who must choose between two histories.
+	 * @param activity whether its owner is serving, such as "not serving"
+	 */
+	public String describe(String activity) {
+		return "the timeline " + this.name + " " + this.history.describeArchived(this.lastWrite, activity);
 	}
 
 }

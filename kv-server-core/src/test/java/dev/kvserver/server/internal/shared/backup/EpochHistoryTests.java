@@ -28,6 +28,13 @@ class EpochHistoryTests {
 	}
 
 	@Test
+	void theEndOfABackupIsOnlyABoundForItsLastWrite() {
+		assertThat(OLD.describeArchived(Instant.parse("2026-03-01T08:00:00.700Z"), "not serving"))
+			.isEqualTo("(revision 27, last write in the backup at some time before 2026-03-01T08:00:01Z, not serving)");
+		assertThat(OLD.describeArchived(Instant.EPOCH, "serving")).isEqualTo("(revision 27, no known write, serving)");
+	}
+
+	@Test
 	void userChangeCountsAsAWriteButANewTermDoesNot() {
 		assertThat(OLD.contains(OLD.then(0xb, 27, 1))).isFalse();
 		assertThat(OLD.then(0xc, 27, 0)).isEqualTo(OLD);

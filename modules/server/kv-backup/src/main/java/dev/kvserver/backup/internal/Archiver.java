@@ -352,14 +352,11 @@ final class Archiver {
 				: "restart this server with 'kv.server.store.discard-history=%s' (etcd: --discard-history)"
 					.formatted(competing.history().branch(history()));
 		return ("Another cluster has written to %s, or this one has lost data: the data here %s does not continue "
-				+ "the timeline %s %s. %s. To keep both, give one of them another location. To give up the writes of "
+				+ "%s. %s. To keep both, give one of them another location. To give up the writes of "
 				+ "this server, stop it. To give up those of the timeline, stop its owner, and %s")
 			.formatted(this.repository.location(),
-					history().describe((mine != null) ? mine.head().end().time() : Instant.EPOCH, "serving"),
-					competing.name(),
-					competing.history()
-						.describe(competing.lastWrite(),
-								competing.responseTime().isZero() ? "not serving" : "may be serving"),
+					history().describeArchived((mine != null) ? mine.head().end().time() : Instant.EPOCH, "serving"),
+					competing.describe(competing.responseTime().isZero() ? "not serving" : "may be serving"),
 					(mine != null) ? "An automatic restore does not choose between them" : "Nothing is archived",
 					remedy);
 	}

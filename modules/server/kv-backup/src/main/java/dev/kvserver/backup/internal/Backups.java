@@ -187,10 +187,6 @@ public final class Backups implements AutoCloseable {
 		return catalog;
 	}
 
-	/**
-	 * Restores a state into a file. If the state replaces a catalog's timelines, its
-	 * revision is bumped above their revisions.
-	 */
 	private static boolean isDirectory(Path path) {
 		try {
 			return FileChecks.isDirectory(path);
@@ -200,6 +196,10 @@ public final class Backups implements AutoCloseable {
 		}
 	}
 
+	/**
+	 * Restores a state into a file. If the state replaces a catalog's timelines, its
+	 * revision is bumped above their revisions.
+	 */
 	private RestoredState restore(Timeline timeline, RestorePoint point, @Nullable Catalog replaced, Path file,
 			Workspace workspace) throws IOException {
 		BackupChain chain = BackupChain.download(this.repository, timeline, point, workspace, this.progress);

@@ -48,7 +48,7 @@ class TimelineChoiceTests extends BackupFixture {
 		copy("data", "copy");
 		write(start("data"), "new");
 		assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> restoring("copy"))
-			.withMessageContainingAll("(revision 3, last write at about 2",
+			.withMessageContainingAll("(revision 3, last write in the backup at some time before 2",
 					"data here (revision 2, last write at about 2",
 					"not serving). To continue with the backup, which loses nothing");
 		long revision;
