@@ -7,8 +7,6 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,10 +57,7 @@ class UpgradeTests {
 	@Test
 	void aClusterIsUpgradedAndRolledBackWithoutAFailedRequest() throws IOException {
 		assertThat(this.previous.version()).isNotEqualTo(Build.CURRENT.version());
-		// With that starter, the pods would need a database.
-		String withoutJdbc = Stream.of(this.classPath.split(File.pathSeparator, -1))
-			.filter((jar) -> !jar.contains("kv-spring-boot-starter-jdbc"))
-			.collect(Collectors.joining(File.pathSeparator));
+		String withoutJdbc = ListenerInstances.withoutJdbc(this.classPath);
 		new Simulation(TARGET.resolve("simulation-upgrade")).run("upgrade",
 				List.of("upgrade", this.previous.version(), withoutJdbc));
 	}
@@ -71,6 +66,25 @@ class UpgradeTests {
 	void instancesOnADatabaseAreUpgradedAndRolledBackWithoutAFailedRequest() throws IOException {
 		try (Postgres postgres = Postgres.create("fsync=off")) {
 			new DatabaseUpgrade(postgres).run(this.classPath, TARGET.resolve("database-upgrade"));
+		}
+	}
+
+	@Test
+	void leadersListenerMissesNoChangeInAnUpgrade() {
+		try (Postgres postgres = Postgres.create("fsync=off"); ListenerInstances instances = new ListenerInstances()) {
+			String[] database = ListenerInstances.onDatabase(postgres.url(postgres.createDatabase()));
+			instances.launch("old", this.classPath, database);
+			instances.awaitLead("old");
+			instances.awaitReady();
+			instances.write();
+			instances.assertEachChangeWasHandledInOrder();
+			instances.launch("new", ListenerInstances.THIS_BUILD, database);
+			instances.awaitReady();
+			instances.write();
+			instances.kill("old");
+			instances.write();
+			instances.letAnAgentExpire();
+			instances.assertEachChangeWasHandledInOrder();
 		}
 	}
 
