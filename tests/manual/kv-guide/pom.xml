@@ -9,7 +9,7 @@
 	</parent>
 	<artifactId>kv-guide</artifactId>
 	<name>KV Server guide</name>
-	<description>The code of the guide and of the README, which the build compiles and runs</description>
+	<description>The code of the guides and of the README, which the build compiles and runs</description>
 
 	<properties>
 		<maven.deploy.skip>true</maven.deploy.skip>
@@ -45,6 +45,12 @@
 		<dependency>
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-test-support</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<!-- For the agent of the control plane. -->
+			<groupId>io.etcd</groupId>
+			<artifactId>jetcd-core</artifactId>
 			<scope>test</scope>
 		</dependency>
 	</dependencies>
