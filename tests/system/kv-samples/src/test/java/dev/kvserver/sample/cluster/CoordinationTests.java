@@ -45,12 +45,9 @@ class CoordinationTests {
 	private InstanceController instances;
 
 	@Test
-	void leaderDeletesRetiredFlags(@Autowired RetiredFlags retired) {
+	void leaderDeletesRetiredFlags() {
 		this.kv.putAll(Map.of("flags/old", "retired", "flags/new", "on"));
-		await().untilAsserted(() -> {
-			retired.delete();
-			assertThat(this.kv).key("flags/old").doesNotExist();
-		});
+		await().untilAsserted(() -> assertThat(this.kv).key("flags/old").doesNotExist());
 		assertThat(this.kv).key("flags/new").hasValue("on");
 	}
 

@@ -37,6 +37,10 @@ import org.springframework.aot.hint.annotation.Reflective;
  * application makes itself. To run or pause a job from any instance, use
  * {@link dev.kvserver.spring.boot.job.KvJobs}.
  * <p>
+ * A {@link dev.kvserver.spring.boot.listener.KvListener} with this annotation receives
+ * each change at least once, since a new leader continues at the stored position of its
+ * predecessor.
+ * <p>
  * If the leadership is lost while the method runs, the method's thread is interrupted
  * before another instance can become the leader. A method that ignores the interruption
  * can overlap with the next leader, and so can a method whose process was paused. Use
