@@ -1,6 +1,8 @@
 package dev.kvserver.client.internal.read;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,6 +16,8 @@ import dev.kvserver.client.TestServer;
 import dev.kvserver.client.VirtualTimer;
 import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.call.RemoteWatch;
+import dev.kvserver.client.internal.runtime.PositionListener;
+import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
@@ -86,6 +90,17 @@ class IdleWatchTests {
 	}
 
 	@Test
+	void notificationAdvancesAPositionAndAnAnswerDoesNot() {
+		Positions positions = new Positions();
+		ClientInternals.of(this.client).watcher().resume(KvWatchRequest.key("b"), 11, positions);
+		Stream stream = EventLog.next(this.streams).created(50);
+		stream.answer(100);
+		assertThat(positions.reported).isEmpty();
+		stream.notification(60);
+		assertThat(positions.reported).containsExactly(61L);
+	}
+
+	@Test
 	void compactionUpToTheAnswerIsNoGap() {
 		reconnect(120).compacted(101);
 		assertThat(EventLog.next(this.streams).startRevision).isEqualTo(101);
@@ -150,6 +165,29 @@ class IdleWatchTests {
 
 	}
 
+	private static final class Positions implements PositionListener {
+
+		private final List<Long> reported = new ArrayList<>();
+
+		@Override
+		public void onPosition(long position) {
+			this.reported.add(position);
+		}
+
+		@Override
+		public void onValues(List<KvEvent> values) {
+		}
+
+		@Override
+		public void onPart(List<KvEvent> events) {
+		}
+
+		@Override
+		public void onEvents(List<KvEvent> events) {
+		}
+
+	}
+
 	private static final class Stream implements RemoteWatch {
 
 		private final AtomicInteger requests = new AtomicInteger();
@@ -170,6 +208,10 @@ class IdleWatchTests {
 
 		void answer(long revision) {
 			this.listener.onResponse(at(revision).setWatchId(-1).build());
+		}
+
+		void notification(long revision) {
+			this.listener.onResponse(at(revision).build());
 		}
 
 		void event(long revision) {

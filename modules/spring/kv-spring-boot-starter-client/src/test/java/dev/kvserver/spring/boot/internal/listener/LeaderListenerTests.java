@@ -94,6 +94,23 @@ class LeaderListenerTests extends ListenerInstances {
 	}
 
 	@Test
+	void handOverCompletesARevisionThatArrivesInParts() {
+		List<String> keys = Stream.of(1, 2, 3, 4, 5, 6).map((number) -> "orders/" + number).toList();
+		keys.forEach((key) -> put(key, "x".repeat(1_000_000)));
+		Instance leader = start("a", Deletions.class);
+		start("b", Deletions.class);
+		this.client.deleteAll("orders/");
+		awaitReceived("a: orders/1=slow");
+		CompletableFuture<Void> handedOver = leader.elections().stepDown(ROLE);
+		this.slow.complete(null);
+		handedOver.join();
+		put("orders/last", "small");
+		delete("orders/last");
+		awaitReceived(Stream.concat(keys.stream().map((key) -> "a: " + key + "=slow"), Stream.of("b: orders/last=slow"))
+			.toArray(String[]::new));
+	}
+
+	@Test
 	void shutdownWaitsForTheCallAndRepeatsNothing() {
 		Instance leader = start("a", Deferred.class);
 		start("b", Deferred.class);
@@ -393,6 +410,16 @@ class LeaderListenerTests extends ListenerInstances {
 		@KvListener(prefix = "orders/", initialValues = true)
 		CompletableFuture<Void> changed(KvEvent event) {
 			return begin(event);
+		}
+
+	}
+
+	static class Deletions extends Orders {
+
+		@KvLeaderOnly
+		@KvListener(prefix = "orders/", types = KvEvent.Type.DELETE, previousValues = true)
+		CompletableFuture<Void> changed(KvEvent event) {
+			return this.work.apply(event.keyText() + "=slow");
 		}
 
 	}
