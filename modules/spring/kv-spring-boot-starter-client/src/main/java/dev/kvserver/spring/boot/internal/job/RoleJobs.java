@@ -98,11 +98,15 @@ final class RoleJobs implements KvWatchListener {
 	/** Returns the right to run a job, if this instance has it. Does not block. */
 	@Nullable KvOwnership claim(String job) {
 		Connection current = this.connection;
-		KvOwnership candidacy = (current != null) ? current.role().candidacy() : null;
+		// A turn that began during a hand-over would have too little time to finish.
+		if (current == null || current.role().isHandingOver()) {
+			return null;
+		}
+		KvOwnership candidacy = current.role().candidacy();
 		Roster known = this.roster;
-		if (current == null || candidacy == null || known == null) {
+		if (candidacy == null || known == null) {
 			// Without access to the lists, this candidate has none, and thus all jobs.
-			return (current != null && this.rejected) ? current.role().leadership() : null;
+			return this.rejected ? current.role().leadership() : null;
 		}
 		long place = this.lists.place(job, candidacy.token(), known);
 		return (place == Roster.NO_PLACE) ? null

@@ -55,8 +55,8 @@ public final class LeaderRole implements KvElectionListener, CandidacyListener {
 
 	private volatile @Nullable KvOwnership candidacy;
 
-	/** The part of the hand-over timeout that the duties have used. */
-	private volatile Duration spentOnDuties = Duration.ZERO;
+	/** The latest orderly hand-over. */
+	private volatile @Nullable HandOver handOver;
 
 	LeaderRole(String name, LeadershipLifecycle.Settings settings, ApplicationEventPublisher events,
 			Consumer<LeaderRole> follower) {
@@ -83,14 +83,26 @@ public final class LeaderRole implements KvElectionListener, CandidacyListener {
 	 * instance leads meanwhile, so that a step can still fence its writes.
 	 * @return completes when they have, or after the hand-over timeout
 	 */
-	CompletableFuture<Void> finishDuties() {
-		long start = System.nanoTime();
-		long timeout = TimeUnit.NANOSECONDS.convert(this.settings.handOverTimeout());
-		CompletableFuture<Void> finished = this.duties.finishSteps();
-		return finished.isDone() ? finished
-				: finished.completeOnTimeout(null, timeout, TimeUnit.NANOSECONDS)
-					.thenRunAsync(() -> this.spentOnDuties = Duration.ofNanos(System.nanoTime() - start),
-							Thread::startVirtualThread);
+	private CompletableFuture<Void> finishDuties(KvOwnership led) {
+		if (!isHandingOver()) {
+			this.handOver = new HandOver(led, System.nanoTime());
+		}
+		return this.duties.finishSteps()
+			.completeOnTimeout(null, TimeUnit.NANOSECONDS.convert(timeLeft(led)), TimeUnit.NANOSECONDS);
+	}
+
+	/** Whether this instance only leads until its duties have completed their steps. */
+	public boolean isHandingOver() {
+		HandOver latest = this.handOver;
+		return latest != null && latest.leadership().equals(this.candidacy);
+	}
+
+	/** Returns the part of the hand-over timeout that the duties have not used. */
+	private Duration timeLeft(KvOwnership led) {
+		HandOver latest = this.handOver;
+		long spentNanos = (latest != null && latest.leadership().equals(led)) ? System.nanoTime() - latest.startNanos()
+				: 0;
+		return this.settings.handOverTimeout().minusNanos(spentNanos);
 	}
 
 	/** Hands over the leadership, if this instance has it, and stays a candidate. */
@@ -100,7 +112,7 @@ public final class LeaderRole implements KvElectionListener, CandidacyListener {
 		if (joined == null || led == null) {
 			return CompletableFuture.completedFuture(null);
 		}
-		return finishDuties().thenCompose(
+		return finishDuties(led).thenCompose(
 				(_) -> led.equals(joined.leadership()) ? joined.stepDown() : CompletableFuture.completedFuture(null));
 	}
 
@@ -109,22 +121,31 @@ public final class LeaderRole implements KvElectionListener, CandidacyListener {
 	 * calling thread, which may be closing the application.
 	 * @return waits for the end of the candidacy; {@code null} if there is none
 	 */
-	@SuppressWarnings("FutureReturnValueIgnored") // see above
 	@Nullable Runnable leave() {
 		KvElection joined = this.election;
-		this.election = null;
 		if (joined == null) {
 			return null;
 		}
+		KvOwnership led = joined.leadership();
+		if (led == null || this.work.isRunningHere()) {
+			this.work.excludeCurrentThread();
+			return leaveNow(joined);
+		}
+		CompletableFuture<Runnable> left = finishDuties(led).thenApply((_) -> leaveNow(joined));
+		return () -> left.join().run();
+	}
+
+	@SuppressWarnings("FutureReturnValueIgnored") // the result waits instead
+	private Runnable leaveNow(KvElection joined) {
+		this.election = null;
 		this.follower.accept(this);
-		this.work.excludeCurrentThread();
 		if (joined.leadership() != null || !this.work.isActive()) {
 			joined.closeAsync();
 			return joined::close;
 		}
 		// An election only waits for the work of its leader.
 		CompletableFuture<Void> ended = CompletableFuture.runAsync(() -> {
-			endWork();
+			endWork(this.settings.handOverTimeout());
 			joined.closeAsync();
 		}, Thread::startVirtualThread);
 		return () -> {
@@ -238,18 +259,20 @@ public final class LeaderRole implements KvElectionListener, CandidacyListener {
 		this.follower.accept(this);
 		CompletableFuture<Void> dutiesEnded = this.duties.end();
 		if (leadership.isHeld()) {
-			endWork();
+			endWork(timeLeft(leadership));
 			dutiesEnded.join();
 		}
-		this.spentOnDuties = Duration.ZERO;
 		logger.info("This instance is no longer the leader of " + Text.quote(this.name));
 		this.events.publishEvent(KvLeadershipRevokedEvent.of(this.name, leadership));
 	}
 
-	private void endWork() {
-		this.work.awaitEnd(this.settings.handOverTimeout().minus(this.spentOnDuties));
+	private void endWork(Duration timeout) {
+		this.work.awaitEnd(timeout);
 		this.work.interrupt();
 		this.work.awaitEnd(INTERRUPT_TIMEOUT);
+	}
+
+	private record HandOver(KvOwnership leadership, long startNanos) {
 	}
 
 }

@@ -182,27 +182,12 @@ public final class LeadershipLifecycle extends PhasedLifecycle
 	/** Blocks until other instances can lead, at most for the hand-over timeout. */
 	@Override
 	public void stop() {
-		finishDuties();
 		List<Runnable> left;
 		synchronized (this) {
 			setRunning(false);
 			left = this.roles.values().stream().flatMap((role) -> Stream.ofNullable(role.leave())).toList();
 		}
 		left.forEach(Runnable::run);
-	}
-
-	/** Does not wait for a role whose own work is closing the application. */
-	private void finishDuties() {
-		List<LeaderRole> all;
-		synchronized (this) {
-			all = List.copyOf(this.roles.values());
-		}
-		CompletableFuture
-			.allOf(all.stream()
-				.filter((role) -> !role.work().isRunningHere())
-				.map(LeaderRole::finishDuties)
-				.toArray(CompletableFuture<?>[]::new))
-			.join();
 	}
 
 	/**
