@@ -1,6 +1,8 @@
 package dev.kvserver.spring.boot.test;
 
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.kvserver.client.KvClient;
@@ -21,6 +23,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Primary;
 import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.test.annotation.DirtiesContext;
@@ -89,17 +93,36 @@ class MockedBeansTests {
 				.hasMessageContaining("call the job's method instead");
 		}
 
+		@Test
+		void asynchronousJobWithSeveralSchedulesRunsAfterTimeHasPassed(@Autowired Drafts drafts, @Autowired TestKv kv) {
+			kv.advance(Duration.ofDays(1));
+			assertThat(drafts.archive().join()).isOne();
+		}
+
 	}
 
+	@EnableAsync
 	@EnableScheduling
 	static class Drafts {
 
 		private final AtomicInteger runs = new AtomicInteger();
 
+		private final AtomicInteger archives = new AtomicInteger();
+
 		@KvLeaderOnly(value = "drafts", name = "drafts")
 		@Scheduled(fixedRateString = "1d")
 		void deleteAll() {
 			this.runs.incrementAndGet();
+		}
+
+		@Async
+		@KvLeaderOnly("archive")
+		@Scheduled(cron = "* * * * * *")
+		@Scheduled(cron = "0 0 2 * * *")
+		@Scheduled(fixedDelay = 1)
+		@Scheduled(initialDelay = 0)
+		CompletableFuture<Integer> archive() {
+			return CompletableFuture.completedFuture(this.archives.incrementAndGet());
 		}
 
 		int runs() {

@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.internal.job;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 
@@ -17,6 +18,8 @@ import dev.kvserver.spring.boot.internal.job.SampleJobs.Unscheduled;
 import dev.kvserver.spring.boot.job.KvJobOutcome;
 import dev.kvserver.spring.boot.job.KvJobs;
 import dev.kvserver.testing.KeyLayoutPage;
+import dev.kvserver.testing.TcpProxy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -140,6 +143,26 @@ class KvJobsTests extends JobInstances {
 		assertThat(new KvJobsEndpoint(web.jobs()).jobs(null).jobs()).containsExactly(
 				new KvJobsEndpoint.JobDescriptor("shop", JOB, false, "worker", this.now, "succeeded", this.now));
 		assertThat(worker.actuatorJobs()).containsExactly(worker.report());
+	}
+
+	@Test
+	@Tag("integration")
+	void actuatorListsItsOwnJobsWhileTheStoreDoesNotRespond() {
+		try (TcpProxy proxy = new TcpProxy(this.server.server().port())) {
+			Instance worker = start("worker", Daily.class, "kv.client.endpoints=127.0.0.1:" + proxy.port(),
+					"kv.client.request-timeout=1h", "kv.leader.time-to-live=1h");
+			worker.awaitRuns("worker");
+			Instance other = new Instance("other");
+			other.context.registerBean("reports", Daily.class, step("other"));
+			other.context.refresh();
+			await().untilAsserted(() -> assertThat(worker.actuatorJobs()).extracting(JobReport::name)
+				.containsExactly(JOB, "reports.run"));
+			proxy.hold();
+			List<JobReport> duringOutage = worker.actuatorJobs();
+			proxy.release();
+			assertThat(duringOutage).containsExactly(worker.report());
+			worker.context.close();
+		}
 	}
 
 	@Test
