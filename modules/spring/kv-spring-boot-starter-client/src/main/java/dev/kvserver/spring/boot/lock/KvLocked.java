@@ -45,8 +45,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * the connection of the ended transaction while it waits, and can thus fill the pool,
  * unless that is a Hibernate transaction that is not read-only and has no isolation
  * level. Spring only logs a listener's failure, so the application does not start if the
- * annotations of a locked listener show that it would be refused. Without JPA on the
- * class path, it also does not start unless the listener's {@code @Async} takes effect.
+ * annotations of a locked listener show that it would be refused. Such a listener needs
+ * an {@code @Async} that takes effect, or {@code REQUIRES_NEW} and JPA on the class path.
  * <p>
  * A lock never opens a connection, sends SQL or changes an entity. While the call waits,
  * Hibernate's idle connection returns to the pool. The transactions within the lock, and
@@ -78,7 +78,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * static method or a Kotlin lambda, with Kotlin's default arguments, by reflection, or
  * from a method that also uses another object of the bean's type, and needs the class
  * file. It accepts a call from another locked method if both expressions have the same
- * text, or if the caller's list or projection has a name that begins like the other one.
+ * text, or if the caller's list or projection has a name that begins like the other one,
+ * up to the end of its first constant part.
  */
 @Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)

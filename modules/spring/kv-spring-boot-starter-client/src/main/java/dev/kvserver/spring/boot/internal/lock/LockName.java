@@ -103,7 +103,7 @@ public final class LockName {
 		return switch (node) {
 			case StringLiteral text ->
 				Stream.of(new Beginning(String.valueOf(text.getLiteralValue().getValue()), true));
-			case OpPlus _ -> beginnings(node.getChild(0)).map((left) -> new Beginning(left.text(), false));
+			case OpPlus _ -> beginnings(node.getChild(0)).map((left) -> left.followedBy(node.getChild(1)));
 			case CompoundExpression _ when node.getChild(node.getChildCount() - 1) instanceof Projection each ->
 				beginnings(each.getChild(0));
 			case InlineList _ ->
@@ -245,8 +245,22 @@ public final class LockName {
 				+ problem;
 	}
 
-	/** The constant text with which a name begins, or of which it consists. */
+	/**
+	 * The text of a name up to the end of its first constant part. It is empty if the
+	 * name has no such part.
+	 *
+	 * @param whole whether the name consists of that text
+	 */
 	private record Beginning(String text, boolean whole) {
+
+		/** Stands for the values before the first constant part, such as a tenant. */
+		private static final String VALUES = "\0";
+
+		Beginning followedBy(SpelNode operand) {
+			return (this.text.isEmpty() && operand instanceof StringLiteral constant)
+					? new Beginning(VALUES + constant.getLiteralValue().getValue(), false)
+					: new Beginning(this.text, false);
+		}
 
 		boolean admits(Beginning other) {
 			return this.whole ? this.text.equals(other.text) : other.text.startsWith(this.text);

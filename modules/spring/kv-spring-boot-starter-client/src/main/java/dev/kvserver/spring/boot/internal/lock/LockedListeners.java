@@ -22,6 +22,13 @@ import org.springframework.util.Assert;
  */
 final class LockedListeners {
 
+	private static final String REFUSED = "it runs after a transaction, where a new lock is refused. "
+			+ CurrentRows.ASYNC + ". " + CurrentRows.OR_OWN_TRANSACTION;
+
+	private static final String KEEPS_CONNECTION = "it runs after a transaction, whose connection it would keep while "
+			+ "it waits for the lock, so that waiting listeners could leave no connection for the holder. "
+			+ CurrentRows.ASYNC;
+
 	private LockedListeners() {
 	}
 
@@ -47,16 +54,13 @@ final class LockedListeners {
 			// The listener may only be meant for events outside of transactions.
 			return;
 		}
-		if (Entities.hasJpa(beans.getBeanClassLoader())) {
-			Assert.isTrue(async || ownTransaction, "it runs after a transaction, where a new lock is refused. "
-					+ CurrentRows.ASYNC + ". " + CurrentRows.OR_OWN_TRANSACTION);
+		boolean jpa = Entities.hasJpa(beans.getBeanClassLoader());
+		if (jpa && ownTransaction) {
+			return;
 		}
-		else {
-			Assert.isTrue(async, "it runs after a transaction, whose connection it would keep while it waits for the "
-					+ "lock, so that waiting listeners could leave no connection for the holder. " + CurrentRows.ASYNC);
-			Assert.isTrue(isAsyncEnabled(beans), "it runs after a transaction, and its @Async has no effect. Add "
-					+ "@EnableAsync to a configuration class. " + CurrentRows.PASS_TENANT);
-		}
+		Assert.isTrue(async, jpa ? REFUSED : KEEPS_CONNECTION);
+		Assert.isTrue(isAsyncEnabled(beans), "it runs after a transaction, and its @Async has no effect. Add "
+				+ "@EnableAsync to a configuration class. " + CurrentRows.PASS_TENANT);
 	}
 
 	private static void refuseEntities(Method method) {

@@ -28,6 +28,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
@@ -152,7 +153,8 @@ class LossAndListenerTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "Plain, REQUIRES_NEW", "AfterRollback, @Async", "WithEntity, an event with its id" })
+	@CsvSource({ "Plain, REQUIRES_NEW", "AfterRollback, @Async", "WithEntity, an event with its id",
+			"OnlyAsync, Add @EnableAsync" })
 	void listenerThatWouldBeRefusedFailsTheStart(String bean, String remedy) throws ClassNotFoundException {
 		Class<?> type = Class.forName(getClass().getName() + "$" + bean);
 		assertThatThrownBy(() -> context.getBeanFactory().createBean(type)).rootCause()
@@ -177,16 +179,27 @@ class LossAndListenerTests {
 	void asyncMustTakeEffectWithoutJpa() {
 		withoutJpa(OnAnotherThread.class)
 			.run((started) -> assertThat(started).getFailure().rootCause().hasMessageContaining("Add @EnableAsync"));
-		withoutJpa(OnAnotherThread.class, Asynchronous.class).run((started) -> {
-			CompletableFuture<Thread> listener = new CompletableFuture<>();
-			new TransactionTemplate(started.getBean(PlatformTransactionManager.class))
-				.executeWithoutResult((status) -> started.publishEvent(new Paid(listener)));
-			assertThat(listener.get()).isNotSameAs(Thread.currentThread());
-		});
+		withoutJpa(OnAnotherThread.class, Asynchronous.class).run(LossAndListenerTests::assertHeardOnAnotherThread);
+	}
+
+	@Test
+	void asyncListenerNeedsNoTransactionOfItsOwn() {
+		withJpa(OnlyAsync.class, Asynchronous.class).run(LossAndListenerTests::assertHeardOnAnotherThread);
+	}
+
+	private static void assertHeardOnAnotherThread(ApplicationContext started) throws Exception {
+		CompletableFuture<Thread> listener = new CompletableFuture<>();
+		new TransactionTemplate(started.getBean(PlatformTransactionManager.class))
+			.executeWithoutResult((status) -> started.publishEvent(new Paid(listener)));
+		assertThat(listener.get()).isNotSameAs(Thread.currentThread());
 	}
 
 	private static ApplicationContextRunner withoutJpa(Class<?>... beans) {
-		return new ApplicationContextRunner().withClassLoader(new FilteredClassLoader("org.springframework.orm"))
+		return withJpa(beans).withClassLoader(new FilteredClassLoader("org.springframework.orm"));
+	}
+
+	private static ApplicationContextRunner withJpa(Class<?>... beans) {
+		return new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(InMemoryServer.class, KvClientAutoConfiguration.class,
 					KvCoordinationAutoConfiguration.class))
 			.withUserConfiguration(Application.class, TransactionScopeTests.Manager.class)
@@ -255,6 +268,17 @@ class LossAndListenerTests {
 
 	}
 
+	public static class OnlyAsync {
+
+		@Async
+		@KvLocked("'invoices'")
+		@TransactionalEventListener
+		public void paid(Paid event) {
+			event.listener().complete(Thread.currentThread());
+		}
+
+	}
+
 	public static class OnAnotherThread {
 
 		@Async
@@ -293,12 +317,6 @@ class LossAndListenerTests {
 		@TransactionalEventListener
 		@Transactional(propagation = Propagation.REQUIRES_NEW)
 		void inItsOwnTransaction(String payment) {
-		}
-
-		@Async
-		@KvLocked("'invoices'")
-		@TransactionalEventListener
-		void onAnotherThread(String payment) {
 		}
 
 		@KvLocked(value = "'invoices'", allowEarlierReads = true)

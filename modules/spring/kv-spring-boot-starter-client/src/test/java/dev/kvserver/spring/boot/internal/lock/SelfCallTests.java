@@ -94,8 +94,8 @@ class SelfCallTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "Transfer", "TenantTransfer" })
-	void callerWhoseSingleNameOnlyBeginsAlikeFailsTheStart(String bean) {
+	@ValueSource(strings = { "Transfer", "TenantTransfer", "TenantOrders", "TenantOrderBatch", "SharedAccounts" })
+	void callerWithOtherNamesFailsTheStart(String bean) {
 		assertThatThrownBy(() -> create(nested(bean))).rootCause()
 			.hasMessageContainingAll(".credit(", ".transfer(", "{'accounts/' + #from, 'accounts/' + #to}", "@Lazy");
 	}
@@ -105,6 +105,12 @@ class SelfCallTests {
 		BothAccounts accounts = create(BothAccounts.class);
 		assertThat(accounts.transfer(1, 2)).containsExactlyInAnyOrder("accounts/1", "accounts/2");
 		assertThat(accounts.refund(2)).containsExactly("accounts/2");
+	}
+
+	@Test
+	void callerThatListsBothNamesOfATenantHoldsTheLock() {
+		assertThat(create(BothTenantAccounts.class).transfer("north", 1, 2))
+			.containsExactlyInAnyOrder("north/accounts/1", "north/accounts/2");
 	}
 
 	@Test
@@ -297,15 +303,56 @@ class SelfCallTests {
 
 	}
 
-	static class TenantTransfer {
+	static class TenantAccounts {
+
+		@KvLocked("#tenant + '/accounts/' + #to")
+		List<String> credit(String tenant, long to) {
+			return held();
+		}
+
+	}
+
+	static class TenantTransfer extends TenantAccounts {
 
 		@KvLocked("#tenant + '/accounts/' + #from")
 		void transfer(String tenant, long from, long to) {
 			credit(tenant, to);
 		}
 
-		@KvLocked("#tenant + '/accounts/' + #to")
-		void credit(String tenant, long to) {
+	}
+
+	static class TenantOrders extends TenantAccounts {
+
+		@KvLocked("{#tenant + '/orders/' + #order, #tenant + '/stock'}")
+		void transfer(String tenant, long order, long to) {
+			credit(tenant, to);
+		}
+
+	}
+
+	static class TenantOrderBatch extends TenantAccounts {
+
+		@KvLocked("#orders.![#tenant + '/orders/' + #this]")
+		void transfer(String tenant, List<Long> orders, long to) {
+			credit(tenant, to);
+		}
+
+	}
+
+	static class SharedAccounts extends TenantAccounts {
+
+		@KvLocked("{'accounts/' + #from, 'accounts/' + #to}")
+		void transfer(String tenant, long from, long to) {
+			credit(tenant, to);
+		}
+
+	}
+
+	static class BothTenantAccounts extends TenantAccounts {
+
+		@KvLocked("{#tenant + '/accounts/' + #from, #tenant + '/accounts/' + #to}")
+		List<String> transfer(String tenant, long from, long to) {
+			return credit(tenant, to);
 		}
 
 	}
