@@ -61,7 +61,8 @@ class PropertiesPageTests {
 			  unless they become part of a secret. Outside of YAML, quotes and comments fail the start,
 			  except in secrets.
 			- If a name, a prefix or a folder is refused, correcting it would select other data. The message therefore
-			  also shows how to keep the text under which your data is stored.
+			  also shows how to keep the text under which your data is stored. Only whitespace around a
+			  prefix cannot be kept, so copy such data to the corrected name.
 			- Put the name of a user, a role or a cache in brackets unless it only has ASCII letters, digits,
 			  `-` and `_`: `"[system:node]"`. An environment variable has only the letters and digits of the name, as in
 			  `KV_CACHE_CACHES_EXCHANGERATES_SHARED`.

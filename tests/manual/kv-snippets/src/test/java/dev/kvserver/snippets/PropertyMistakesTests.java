@@ -67,6 +67,15 @@ class PropertyMistakesTests {
 	}
 
 	@ParameterizedTest
+	@ValueSource(strings = { "#{null}", "\"\"" })
+	void remedyForAPasswordIsNoEmptyDefault(String fallback) {
+		assertThatExceptionOfType(InvalidPropertiesException.class)
+			.isThrownBy(() -> server(ROOT + ": ${ROOT_PASSWORD:" + fallback + "}", Map.of()))
+			.withMessageContaining("Set ROOT_PASSWORD, and write '${ROOT_PASSWORD}'");
+		assertThat(rootPassword(ROOT + ": ${ROOT_PASSWORD}", Map.of("ROOT_PASSWORD", "set"))).isEqualTo("set");
+	}
+
+	@ParameterizedTest
 	@ValueSource(strings = { "$(ROOT_PASSWORD)", "$ROOT_PASSWORD" })
 	@ExtendWith(OutputCaptureExtension.class)
 	void variableThatWasNotExpandedIsNoPassword(String value, CapturedOutput output) {

@@ -124,16 +124,20 @@ final class SourceRules {
 				action + StoredText.howToKeep(this.name, placeholders.text()));
 	}
 
-	private static String remedy(Placeholders.ForeignDefault used, boolean secret) {
+	private String remedy(Placeholders.ForeignDefault used, boolean secret) {
 		String opening = "'${" + used.name();
-		return switch (used.start()) {
-			case "-", "=" -> secret ? "Write " + opening + ":' without the '" + used.start() + "'."
+		if (used.start().equals("-") || used.start().equals("=")) {
+			return secret ? "Write " + opening + ":' without the '" + used.start() + "'."
 					: "Write '" + used.with("") + "'.";
-			case "?" -> "Set " + used.name() + ", and write " + opening + "}', which fails the start if it is not set.";
-			case "#{" -> "Set " + used.name() + ", or write a default without an expression, such as " + opening
-					+ ":}' for an empty value.";
-			default -> "Set " + used.name() + ", or write the default without quotes.";
-		};
+		}
+		// The other remedies can lead to an empty value, which is no password for a user.
+		if (used.start().equals("?") || is(Treatment.USER_PASSWORD)) {
+			return "Set " + used.name() + ", and write " + opening + "}', which fails the start if it is not set.";
+		}
+		return "Set " + used.name()
+				+ (used.start().equals("#{")
+						? ", or write a default without an expression, such as " + opening + ":}' for an empty value."
+						: ", or write the default without quotes.");
 	}
 
 	/** YAML reads 012345 as 5349, and 'on' as true. The original text is lost. */
