@@ -63,6 +63,9 @@ def with_bean(profile: str, *arguments: str) -> Start:
     return application(f'--spring.profiles.active={profile}', *arguments)
 
 
+AUTHENTICATOR = ['--spring.profiles.active=authenticator', '--kv.server.auth.enabled=true',
+                 '--kv.server.auth.users.root.password=root', '--kv.server.auth.users.agent.roles=root']
+
 # The name, the peer, the method of Rows, and the starts of both sides.
 EXTENSION_PAIRS: list[tuple[str, str, str, Start, Start]] = [
     ('A guard that does not block', 'etcd', 'guarded', with_bean('non-blocking-guard'), ONE_ETCD),
@@ -71,6 +74,7 @@ EXTENSION_PAIRS: list[tuple[str, str, str, Start, Start]] = [
     ('An interceptor', 'etcd', 'intercepted', with_bean('interceptor'), ONE_ETCD),
     ('No extension', 'etcd', 'small_calls', application(), ONE_ETCD),
     ('A guard that may block', 'etcd', 'small_calls', with_bean('guard'), ONE_ETCD),
+    ('An authenticator and tracing', 'etcd', 'small_calls', application(*AUTHENTICATOR, libraries='tracing'), ONE_ETCD),
     ('Spring Security with a JWT', 'etcd with a JWT', 'secured', secured_application, secured_etcd),
     ("A global interceptor on Spring's server", 'etcd', 'small_calls', with_bean('interceptor', EXPOSE), ONE_ETCD),
     ('Repeated checks', 'etcd with a JWT', 'rechecked', rechecking_application, secured_etcd),

@@ -3,6 +3,7 @@ package dev.kvserver.empty;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
+import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.extension.KvEffect;
 import dev.kvserver.server.extension.KvGuard;
 import io.grpc.Metadata;
@@ -49,6 +50,12 @@ public class LoadedApplication {
 	@Profile("non-blocking-guard")
 	KvGuard nonBlockingGuard() {
 		return new SecretsGuard(true);
+	}
+
+	@Bean
+	@Profile("authenticator")
+	KvAuthenticator authenticator() {
+		return (call, headers) -> "agent";
 	}
 
 	@Bean

@@ -34,10 +34,9 @@ public interface KvServerInterceptor extends ServerInterceptor {
 	 * server's threads serve the connections and apply the writes, so all clients wait
 	 * while an interceptor runs on one of them.
 	 * <p>
-	 * The server still uses the pool if another interceptor or a {@link KvGuard} may
-	 * block, if there is a {@link KvAuthenticator}, and for calls that it forwards to
-	 * another instance. It also does so for the requests of LeaseRevoke and
-	 * LeaseTimeToLive.
+	 * The server still uses the pool for those steps of a call in which something else
+	 * may block: another interceptor, a {@link KvGuard}, a {@link KvAuthenticator}, or a
+	 * lookup that has to ask another instance.
 	 * @return {@code false} unless overridden
 	 */
 	default boolean isNonBlocking() {

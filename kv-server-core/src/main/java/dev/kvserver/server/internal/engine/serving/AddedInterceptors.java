@@ -95,17 +95,15 @@ public final class AddedInterceptors implements ServerInterceptor {
 	}
 
 	/**
-	 * Whether a step may wait for the user or for the keys of a lease. Guards look up
-	 * both for a request. The audit log can also look up the user for a response, but it
-	 * ignores streams of requests.
+	 * Whether a step may wait for the user or for the keys of a lease. After the start of
+	 * a call, only guards and the audit log look them up.
 	 */
 	private boolean lookupMayBlock(CallStep step, MethodDescriptor<?, ?> method) {
-		boolean byInterceptors = this.userLookupBlocks && !this.added.isEmpty();
-		return switch (step) {
-			case START -> this.userLookupBlocks;
-			case REQUESTS -> byInterceptors || LeaseLookup.isNeededBy(method);
-			case RESPONSES -> byInterceptors && method.getType().clientSendsOneMessage();
-		};
+		if (step == CallStep.REQUESTS && LeaseLookup.isNeededBy(method)) {
+			return true;
+		}
+		return this.userLookupBlocks && (step == CallStep.START || this.added.stream()
+			.anyMatch((each) -> each instanceof KvBuiltInInterceptor own && own.makesLookupsIn(step, method)));
 	}
 
 }

@@ -23,11 +23,13 @@ import dev.kvserver.server.extension.KvEffect.Operation;
 import dev.kvserver.server.extension.KvKeyRange;
 import dev.kvserver.server.internal.service.interceptor.RequestText;
 import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.shared.extension.CallStep;
 import dev.kvserver.server.internal.shared.extension.NonBlockingInterceptor;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
@@ -64,9 +66,18 @@ public final class CallAudit implements NonBlockingInterceptor {
 			Status.Code.INVALID_ARGUMENT);
 
 	@Override
+	public boolean makesLookupsIn(CallStep step, MethodDescriptor<?, ?> method) {
+		return isAudited(method);
+	}
+
+	private static boolean isAudited(MethodDescriptor<?, ?> method) {
+		return MethodEffects.kind(method.getFullMethodName(), null).isAudited();
+	}
+
+	@Override
 	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
-		if (!MethodEffects.kind(call.getMethodDescriptor().getFullMethodName(), null).isAudited()) {
+		if (!isAudited(call.getMethodDescriptor())) {
 			return next.startCall(call, headers);
 		}
 		Audited<Q, A> audited = new Audited<>(call, headers);

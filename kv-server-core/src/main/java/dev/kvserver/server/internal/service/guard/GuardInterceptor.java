@@ -102,6 +102,11 @@ public final class GuardInterceptor implements KvServerInterceptor, KvBuiltInInt
 	}
 
 	@Override
+	public boolean makesLookupsIn(CallStep step, MethodDescriptor<?, ?> method) {
+		return step == CallStep.REQUESTS;
+	}
+
+	@Override
 	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
 		String method = call.getMethodDescriptor().getFullMethodName();

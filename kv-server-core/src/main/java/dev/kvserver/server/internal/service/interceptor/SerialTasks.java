@@ -32,11 +32,19 @@ final class SerialTasks {
 	/**
 	 * Adds a task. If earlier tasks are still pending, the thread that runs them also
 	 * runs this task, or passes it to the pool.
-	 * @param needsPool {@code false} if the task may run on the current thread
+	 * @param needsPool {@code false} if the task may run on the current thread. With
+	 * {@code true}, the current thread runs no task, not even one that another thread has
+	 * just added
 	 */
 	void add(Runnable task, boolean needsPool) {
 		this.tasks.add(new Task(task, needsPool));
-		if (this.scheduled.compareAndSet(false, true)) {
+		if (!this.scheduled.compareAndSet(false, true)) {
+			return;
+		}
+		if (needsPool) {
+			moveToPool();
+		}
+		else {
 			runHere();
 		}
 	}

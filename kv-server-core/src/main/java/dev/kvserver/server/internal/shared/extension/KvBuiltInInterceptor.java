@@ -29,6 +29,16 @@ public interface KvBuiltInInterceptor extends ServerInterceptor {
 	}
 
 	/**
+	 * Whether this interceptor may look up the user or the keys of a lease in a later
+	 * step than the start of a call. Such a lookup blocks if it has to ask an
+	 * authenticator or another instance.
+	 * @return {@code false} unless overridden
+	 */
+	default boolean makesLookupsIn(CallStep step, MethodDescriptor<?, ?> method) {
+		return false;
+	}
+
+	/**
 	 * Whether an interceptor of any type needs the pool for a step of all calls to a
 	 * method. For an interceptor of the application, that only concerns the start. Its
 	 * other steps depend on what it wraps in each call.

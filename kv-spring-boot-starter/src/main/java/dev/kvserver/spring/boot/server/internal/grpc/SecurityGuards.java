@@ -86,7 +86,12 @@ final class SecurityGuards {
 
 		@Override
 		public boolean mayBlockIn(CallStep step, MethodDescriptor<?, ?> method) {
-			return step == CallStep.REQUESTS && needsRules(method.getFullMethodName()) && !isNonBlocking();
+			return makesLookupsIn(step, method) && !isNonBlocking();
+		}
+
+		@Override
+		public boolean makesLookupsIn(CallStep step, MethodDescriptor<?, ?> method) {
+			return step == CallStep.REQUESTS && needsRules(method.getFullMethodName());
 		}
 
 		private static boolean needsRules(String method) {

@@ -6,6 +6,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.shared.extension.NonBlockingInterceptor;
@@ -101,12 +102,23 @@ class ThreadChangesTests {
 		this.application.withBean(Passing.class).run((context) -> assertThreadsOfAGet(context, POOL, LOOP));
 	}
 
+	@Test
+	void getWithAnAuthenticatorVisitsThePoolForItsStart() {
+		KvAuthenticator authenticator = (call, headers) -> {
+			this.probe.note();
+			return "root";
+		};
+		this.application.withBean(KvAuthenticator.class, () -> authenticator)
+			.withPropertyValues("kv.server.auth.enabled=true", "kv.server.auth.users.root.password=secret",
+					"kv.server.auth.bcrypt-cost=4", "kv.server.interceptors.audit=true")
+			.run((context) -> assertThreadsOfAGet(context, POOL, LOOP));
+	}
+
 	/** The last event joins the task in the pool if that task is still running. */
 	private void assertThreadsOfAGet(ApplicationContext context, String... threads) {
 		for (int port : ports(context)) {
 			try (GrpcClient client = new GrpcClient(port)) {
 				Waiting.await("a get that ends on its event loop")
-
 					.untilAsserted(() -> assertThat(threadsOfAGet(client)).containsExactly(threads));
 			}
 		}
