@@ -62,6 +62,9 @@ class KvServerMetricsAutoConfigurationTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+	private static final String[] ALL_METRICS = { "kv.server.http.metrics-level=extensive",
+			"kv.server.store.prefix-quotas[tenants/*/]=1MB" };
+
 	private static final Set<KvMeter> SINGLE_SERVER_METERS = EnumSet
 		.complementOf(EnumSet.of(KvMeter.FAILURES_TOLERATED, KvMeter.DECISION_NEEDED, KvMeter.BACKUP_UNARCHIVED,
 				KvMeter.BACKUP_VERIFIED, KvMeter.BACKUP_SNAPSHOT, KvMeter.BACKUP_PROBLEMS, KvMeter.BACKUP_FAILURES,
@@ -74,7 +77,7 @@ class KvServerMetricsAutoConfigurationTests {
 
 	@Test
 	void everyMeterHasAMetricOfItsType() {
-		this.contextRunner.withPropertyValues("kv.server.http.metrics-level=extensive").run((context) -> {
+		this.contextRunner.withPropertyValues(ALL_METRICS).run((context) -> {
 			KvServer server = context.getBean(KvServer.class);
 			for (KvMeter meter : SINGLE_SERVER_METERS) {
 				MetricFamily family = requireNonNull(ServerInternals.of(server).metric(meter.family()), meter.family());
@@ -97,7 +100,8 @@ class KvServerMetricsAutoConfigurationTests {
 	void eachSeriesOfAUsedServerHasAMeterWithItsValue() {
 		this.contextRunner.withConfiguration(AutoConfigurations.of(KvClientPortAutoConfiguration.class))
 			.withBean(SimpleMeterRegistry.class)
-			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0", "kv.server.http.metrics-level=extensive")
+			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0")
+			.withPropertyValues(ALL_METRICS)
 			.run((context) -> {
 				MeterRegistry registry = context.getBean(MeterRegistry.class);
 				KvServer server = context.getBean(KvServer.class);

@@ -61,7 +61,8 @@ class ServerOptionsMapperTests {
 			"kv.cluster.discovery-srv", "kv.cluster.discovery-srv-name", "kv.cluster.secret",
 			"kv.cluster.previous-secret", "kv.cluster.insecure", "kv.cluster.tls.skip-client-san-verification",
 			"kv.server.auth.enabled", "kv.server.auth.users", "kv.server.auth.roles", "kv.server.v2.enabled",
-			"kv.server.v2.prefix", "kv.server.store.prefix-quotas", "management.endpoint.kvjobs.access");
+			"kv.server.v2.prefix", "kv.server.store.prefix-quotas", "management.endpoint.kvjobs.access",
+			"management.endpoint.kvjobs.cache.time-to-live");
 
 	/** Members have the same TLS properties as clients. */
 	private static final String TLS = "kv.server.tls.";
@@ -180,6 +181,8 @@ class ServerOptionsMapperTests {
 				new Case("auth.token-time-to-live", "30s", Duration.ofSeconds(30),
 						(options) -> options.auth().tokenTimeToLive()),
 				new Case("auth.bcrypt-cost", "12", 12, (options) -> options.auth().bcryptCost()),
+				new Case("auth.recheck-interval", "1m", Duration.ofMinutes(1),
+						(options) -> options.auth().recheckInterval()),
 				new Case("store.data-dir", "d", Path.of("d"), (options) -> options.store().dataDirectory()),
 				new Case("store.wal-dir", "w", Path.of("w"), (options) -> options.store().walDirectory(),
 						Map.of("store.data-dir", "d")),
