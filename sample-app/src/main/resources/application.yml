@@ -11,7 +11,7 @@ kv:
     grpc:
       keepalive:
         time: 1m                      # pings silent clients, and closes dead connections
-        permit.time: 10s              # disconnects clients that ping more often
+        permit.time: 5s               # disconnects clients that ping more often
       expose-on-application-server: true  # Spring Boot's gRPC server serves etcd, too
 
 spring:

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -142,7 +143,20 @@ public final class HttpRoutes {
 	 * @return a smaller table
 	 */
 	public HttpRoutes forMetrics() {
-		return withoutBrowsers(this.table.all().filter((route) -> METRICS.matcher(route.path()).matches()).toList());
+		return subset(METRICS.asMatchPredicate());
+	}
+
+	/**
+	 * Returns the routes of {@link #forMetrics()} and {@code /version}, for a server that
+	 * has no other port for that path.
+	 * @return a smaller table
+	 */
+	public HttpRoutes forMetricsAndVersion() {
+		return subset(METRICS.asMatchPredicate().or("/version"::equals));
+	}
+
+	private HttpRoutes subset(Predicate<String> paths) {
+		return withoutBrowsers(this.table.all().filter((route) -> paths.test(route.path())).toList());
 	}
 
 	/** Whether web pages may send requests, as far as {@link HttpAccess} allows it. */

@@ -206,7 +206,8 @@ public final class KvPort implements AutoCloseable {
 
 	private void open(Sockets sockets, PortServer server, EventLoops loops) {
 		HttpRoutes beside = this.options.servesHttpBesideGrpc() ? this.routes : null;
-		HttpRoutes metrics = this.routes.forMetrics();
+		HttpRoutes metrics = this.options.servesOnlyMetrics() ? this.routes.forMetricsAndVersion()
+				: this.routes.forMetrics();
 		for (PortAddress listenAddress : this.options.listenAddresses()) {
 			if (listenAddress.address() instanceof UnixDomainSocketAddress file) {
 				UnixSocket.prepare(file.getPath(), loops);

@@ -46,7 +46,7 @@ class KvMetricsPortConfigurationTests {
 				KvServer server = context.getBean(KvServer.class);
 				assertThat(server.addresses()).isEmpty();
 				int port = server.metricsAddresses().getFirst().getPort();
-				for (String path : new String[] { "/health", "/readyz", "/metrics" }) {
+				for (String path : new String[] { "/health", "/readyz", "/version", "/metrics" }) {
 					assertThat(status(port, path)).as(path).isEqualTo(200);
 				}
 				assertThat(status(port, "/v3/kv/range")).isEqualTo(404);

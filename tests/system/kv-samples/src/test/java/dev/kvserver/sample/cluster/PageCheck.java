@@ -100,7 +100,7 @@ final class PageCheck implements WebSocket.Listener {
 		checkStarter(tab);
 		showsText(tab, "#store dd", "^Memory$");
 		showsText(tab, "#interceptors dd", "^audit . callCounter$");
-		showsText(tab, "#keepalive", "every 10\\xa0s.*after 1\\xa0min of silence, and waits 20\\xa0s");
+		showsText(tab, "#keepalive", "every 5\\xa0s.*after 1\\xa0min of silence, and waits 20\\xa0s");
 		showsText(tab, "#calls", "\\d+ KV.Put");
 		showsText(tab, "#ports li:last-child", "^grpc (localhost|127.0.0.1):\\d+ Spring Boot");
 		showsText(tab, "#ports code",
