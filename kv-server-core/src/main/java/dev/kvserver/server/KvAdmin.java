@@ -231,9 +231,9 @@ public final class KvAdmin {
 	 * is enabled.
 	 * <p>
 	 * The method only changes what differs, so repeating it does not disturb the user's
-	 * clients. A new password ends the tokens of earlier logins. The change is not
-	 * atomic: if it fails, or overlaps with a different change of the same user, call it
-	 * again.
+	 * clients. A new password ends the tokens of earlier logins at once, and their
+	 * watches ten seconds later. The change is not atomic: if it fails, or overlaps with
+	 * a different change of the same user, call it again.
 	 * @param name the name with which the user logs in, of 1 to 1,000 characters
 	 * @param password the password, of 1 to 72 bytes in UTF-8; {@code null} for a user
 	 * who cannot log in, and is identified by a certificate or an authenticator

@@ -228,6 +228,11 @@ class AdminUsersTests {
 		assertThat(stream.status().getCode()).isEqualTo(Code.UNAUTHENTICATED);
 	}
 
+	@Test
+	void callsSucceedAndTakeEffectOnceWhileOtherUsersComeAndGo() {
+		ChangingTenants.assertAnotherTenantIsUndisturbed(admin(), this.server.anonymous());
+	}
+
 	private KvAdmin admin() {
 		return this.server.server().admin();
 	}

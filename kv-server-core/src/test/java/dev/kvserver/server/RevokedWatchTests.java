@@ -4,6 +4,8 @@ import java.time.Duration;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.authpb.Permission;
+import dev.kvserver.proto.etcdserverpb.AuthDisableRequest;
+import dev.kvserver.proto.etcdserverpb.AuthEnableRequest;
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.AuthRoleRevokePermissionRequest;
 import dev.kvserver.proto.etcdserverpb.AuthUserChangePasswordRequest;
@@ -74,11 +76,25 @@ class RevokedWatchTests {
 	void watcherOutlivesItsTokenButNotItsUser() throws Exception {
 		this.auth.enable();
 		TestCall<?, WatchResponse> watch = watch(this.auth.login("alice"));
-		root()
-			.userChangePassword(AuthUserChangePasswordRequest.newBuilder().setName("alice").setPassword("new").build());
+		root().authDisable(AuthDisableRequest.getDefaultInstance());
+		AuthGrpc.newBlockingStub(this.auth.anonymous()).authEnable(AuthEnableRequest.getDefaultInstance());
 		assertContinues(watch, 60);
 		root().userDelete(AuthUserDeleteRequest.newBuilder().setName("alice").build());
 		assertEndsAfterTenSeconds(watch);
+	}
+
+	@Test
+	void streamOfAReplacedPasswordEndsAndTheNewPasswordContinues() throws Exception {
+		this.auth.enable();
+		TestCall<?, WatchResponse> old = watch(this.auth.login("alice"));
+		root()
+			.userChangePassword(AuthUserChangePasswordRequest.newBuilder().setName("alice").setPassword("new").build());
+		assertContinues(old, 9);
+		TestCall<?, WatchResponse> current = watch(this.auth.with(this.auth.token("alice", "new")));
+		this.clock.advance(Duration.ofSeconds(1));
+		assertThat(old.status().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+		this.auth.server().admin().putUser("other", null, "other/");
+		assertContinues(current, 60);
 	}
 
 	@Test

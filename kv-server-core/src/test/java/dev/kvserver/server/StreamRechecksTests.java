@@ -34,11 +34,14 @@ import dev.kvserver.server.RevocableAgents.Stream;
 import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.internal.service.auth.AuthInterceptor;
 import dev.kvserver.server.internal.service.interceptor.StreamRechecks;
 import dev.kvserver.server.internal.support.loop.ManualClock;
 import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.KvServerOptions;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ManagedChannel;
@@ -48,6 +51,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -148,6 +152,40 @@ class StreamRechecksTests {
 		unknown.assertIsCutOff(() -> {
 		});
 		assertThat(this.checks).containsExactly(INTERVAL, INTERVAL);
+	}
+
+	@Test
+	void logSaysWhoseStreamHasEndedAndHasNoErrorForTheReconnection() {
+		open();
+		Stream<?, ?> revoked = watch("first");
+		try (Logged endings = new Logged(StreamRechecks.class.getName());
+				Logged refusals = new Logged(AuthInterceptor.class.getName())) {
+			this.directory.put("first", () -> {
+				throw new SecurityException("Unknown API key");
+			});
+			revoked.assertIsCutOff(this::tick);
+			assertThat(endings.lines()).singleElement()
+				.asString()
+				.contains("etcdserverpb.Watch/Watch", "127.0.0.1", "'agent-7'", "the authenticator", "'acme'");
+			Channel again = ClientInterceptors.intercept(this.channel,
+					MetadataUtils.newAttachHeadersInterceptor(key("first")));
+			assertThat(AuthServer.call(again, KVGrpc.getRangeMethod(), Requests.range(Keys.of("acme/a"))).getCode())
+				.isEqualTo(Status.Code.UNAUTHENTICATED);
+			assertThat(refusals.lines()).isNotEmpty()
+				.allMatch((line) -> line.startsWith("The authenticator has rejected a call"));
+		}
+	}
+
+	@Test
+	void passwordDoesNotMatterToCallersOfTheAuthenticator() {
+		open();
+		Stream<WatchRequest, WatchResponse> stream = watch("first");
+		this.server.admin().putUser("acme", "replaced", "acme/");
+		for (int i = 0; i < 3; i++) {
+			assertReceivesEvents(stream);
+			rounds(1, INTERVAL);
+		}
+		assertReceivesEvents(stream);
 	}
 
 	@Test
@@ -271,6 +309,7 @@ class StreamRechecksTests {
 	@Test
 	void guardKnowsTheUserAfterItsTokenHasEnded() {
 		this.guard = (effect) -> effect.reads("acme/public") || effect.user().equals("acme");
+		this.auth.tokenTimeToLive(Duration.ofSeconds(1));
 		open();
 		Metadata token = new Metadata();
 		token.put(AuthServer.TOKEN,
@@ -279,7 +318,11 @@ class StreamRechecksTests {
 					.getToken());
 		Stream<WatchRequest, WatchResponse> known = RevocableAgents.watch(this.channel, token, "acme/a");
 		Stream<?, ?> neverAsked = RevocableAgents.watch(this.channel, token, "acme/public");
-		this.server.admin().putUser("acme", "replaced", "acme/");
+		Channel login = ClientInterceptors.intercept(this.channel, MetadataUtils.newAttachHeadersInterceptor(token));
+		await("the end of the token").until(() -> {
+			rounds(3, INTERVAL);
+			return !AuthServer.call(login, KVGrpc.getRangeMethod(), Requests.range(Keys.of("acme/a"))).isOk();
+		});
 		this.guard = (effect) -> effect.user().equals("acme");
 		rounds(2, INTERVAL);
 		neverAsked.assertIsCutOff(this::tick);

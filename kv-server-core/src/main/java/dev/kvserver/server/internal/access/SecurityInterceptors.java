@@ -59,11 +59,12 @@ public final class SecurityInterceptors {
 	/**
 	 * Adds a check to the current call, which has to be {@linkplain #isRechecked() such a
 	 * stream}.
+	 * @param judge names what the check asks, for the log
 	 * @param check returns {@code false} to end the stream, and throws an exception if it
 	 * cannot tell; may block
 	 */
-	public static void addRecheck(Supplier<Boolean> check) {
-		requireNonNull(StreamAccess.current()).add(check);
+	public static void addRecheck(String judge, Supplier<Boolean> check) {
+		requireNonNull(StreamAccess.current()).add(judge, check);
 	}
 
 	/**

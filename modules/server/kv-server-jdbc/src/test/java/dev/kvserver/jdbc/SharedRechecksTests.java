@@ -1,5 +1,6 @@
 package dev.kvserver.jdbc;
 
+import dev.kvserver.server.ChangingTenants;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.RevocableAgents;
 import org.junit.jupiter.api.Test;
@@ -16,6 +17,13 @@ class SharedRechecksTests extends OnPostgres {
 			agents.assertOnlyRevokedStreamsEnd(instance, this.cluster.channel(member), () -> {
 			});
 		}
+	}
+
+	@Test
+	void changesOfUsersFailNoCallOnAnotherInstance() {
+		KvServer first = startInstance((database, options) -> options.auth(RevocableAgents.AUTH));
+		startInstance((database, options) -> options.auth(RevocableAgents.AUTH)).listen();
+		ChangingTenants.assertAnotherTenantIsUndisturbed(first.admin(), this.cluster.channel(1));
 	}
 
 }

@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
@@ -48,11 +49,14 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.annotation.Order;
 import org.springframework.grpc.server.GlobalServerInterceptor;
 import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
 import org.springframework.grpc.server.security.GrpcSecurity;
 import org.springframework.security.authentication.AuthenticationServiceException;
+import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
 import org.springframework.security.config.Customizer;
+import org.springframework.security.core.authority.AuthorityUtils;
 import org.springframework.security.core.context.SecurityContextHolder;
 import org.springframework.security.core.userdetails.User;
 import org.springframework.security.core.userdetails.UserDetails;
@@ -161,6 +165,45 @@ class RevokedCallersTests {
 	}
 
 	@Test
+	void mappedPrincipalDoesNotShowThatTheAuthenticatorWorks() throws IOException {
+		try (ConfigurableApplicationContext server = Applications.start(Mapped.class, "kv.server.auth.enabled=true",
+				"kv.server.auth.users.root.password=secret", "kv.server.auth.principals[0].name=kept",
+				"kv.server.auth.principals[0].user=root")) {
+			Directory users = server.getBean(Directory.class);
+			List.of("kept", "agent").forEach((name) -> users.add(name, "AGENT"));
+			try (OpenWatch operator = new OpenWatch(server, WayIn.CLIENT_PORT, as("kept"), KEY);
+					OpenWatch agent = new OpenWatch(server, WayIn.CLIENT_PORT, as("agent"), KEY)) {
+				users.failing.add("agent");
+				awaitRounds(server, users.lookupsOfKept);
+				assertReceivesEvent(server, operator);
+				agent.assertReceivesEvent();
+			}
+		}
+	}
+
+	@Test
+	void laterGlobalInterceptorMayChangeTheHeadersAndTheCaller() throws IOException {
+		try (ConfigurableApplicationContext server = Applications.start(Enriched.class, Applications.OPEN,
+				Applications.EXPOSE)) {
+			Directory users = server.getBean(Directory.class);
+			for (WayIn way : List.of(WayIn.APPLICATION_SERVER, WayIn.CLIENT_PORT)) {
+				List.of("kept", "deleted").forEach((name) -> users.add(name, "AGENT"));
+				users.plainInterceptions.set(0);
+				try (OpenWatch kept = new OpenWatch(server, way, Map.of("login", as("kept").get("authorization")), KEY);
+						OpenWatch anonymous = new OpenWatch(server, way, Map.of(), KEY);
+						OpenWatch deleted = new OpenWatch(server, way, as("deleted"), KEY)) {
+					users.users.remove("deleted");
+					awaitCutOff(server, deleted);
+					awaitRounds(server, users.lookupsOfKept);
+					assertReceivesEvent(server, kept);
+					anonymous.assertReceivesEvent();
+					assertThat(users.plainInterceptions).as("two interceptors and three calls").hasValue(6);
+				}
+			}
+		}
+	}
+
+	@Test
 	void wrappedInterceptorCausesAWarningUnlessTheChecksAreOff(CapturedOutput output) throws IOException {
 		try (ConfigurableApplicationContext off = Applications.start(Wrapped.class, Applications.OPEN,
 				"kv.server.auth.recheck-interval=0")) {
@@ -263,6 +306,8 @@ class RevokedCallersTests {
 
 		final Set<String> banned = ConcurrentHashMap.newKeySet();
 
+		final Set<String> failing = ConcurrentHashMap.newKeySet();
+
 		final List<String> named = new CopyOnWriteArrayList<>();
 
 		final AtomicInteger lookupsOfKept = new AtomicInteger();
@@ -344,7 +389,64 @@ class RevokedCallersTests {
 				if (directory.banned.contains(name)) {
 					throw new AuthenticationServiceException("The directory of this tenant is down");
 				}
+				if (directory.failing.contains(name)) {
+					throw new IllegalStateException("The database is down");
+				}
 				return "root";
+			};
+		}
+
+	}
+
+	/** One global interceptor supplies the credentials, and another removes them. */
+	@Configuration(proxyBeanMethods = false)
+	@EnableAutoConfiguration
+	@Import({ Directory.class, SteppedClock.class })
+	static class Enriched {
+
+		private static final Metadata.Key<String> AUTHORIZATION = Metadata.Key.of("authorization",
+				Metadata.ASCII_STRING_MARSHALLER);
+
+		@Bean
+		@GlobalServerInterceptor
+		ServerInterceptor enriching(Directory directory) {
+			return changing(directory, (headers) -> {
+				headers.discardAll(AUTHORIZATION);
+				SecurityContextHolder.getContext()
+					.setAuthentication(UsernamePasswordAuthenticationToken.authenticated("tenant", null,
+							AuthorityUtils.createAuthorityList("PLAN_GOLD")));
+			});
+		}
+
+		@Bean
+		@GlobalServerInterceptor
+		AuthenticationProcessInterceptor security(GrpcSecurity grpc) throws Exception {
+			return basic(grpc);
+		}
+
+		@Bean
+		@Order(-1_000)
+		@GlobalServerInterceptor
+		ServerInterceptor translating(Directory directory) {
+			return changing(directory, (headers) -> {
+				String login = headers.get(Metadata.Key.of("login", Metadata.ASCII_STRING_MARSHALLER));
+				if (login != null) {
+					headers.put(AUTHORIZATION, login);
+				}
+			});
+		}
+
+		private static ServerInterceptor changing(Directory directory, Consumer<Metadata> change) {
+			return new ServerInterceptor() {
+
+				@Override
+				public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+						ServerCallHandler<Q, A> next) {
+					directory.plainInterceptions.incrementAndGet();
+					change.accept(headers);
+					return next.startCall(call, headers);
+				}
+
 			};
 		}
 

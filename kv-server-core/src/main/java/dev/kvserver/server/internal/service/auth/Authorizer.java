@@ -99,7 +99,7 @@ public final class Authorizer {
 		return info == null || state.mayWrite(info, RESERVE);
 	}
 
-	/** Checks that users and roles have not changed since a read was allowed. */
+	/** Checks that the caller's user and roles have not changed since a read began. */
 	public void checkUnchanged(AuthInfo info) {
 		if (!info.isAnonymous()) {
 			this.auth.checkUnchanged(info);
@@ -161,9 +161,7 @@ public final class Authorizer {
 		for (byte[] key : keys) {
 			state.checkWrite(info, KeyRange.single(key));
 		}
-		// Many clients give up their lease after any error, so a change of another user
-		// must not fail a renewal.
-		this.auth.checkUserUnchanged(state, info.user());
+		checkUnchangedSince(state, info);
 	}
 
 	/**
@@ -182,8 +180,13 @@ public final class Authorizer {
 			for (byte[] key : keys) {
 				state.checkRead(info, KeyRange.single(key));
 			}
-			this.auth.checkUnchanged(state.revision());
+			checkUnchangedSince(state, info);
 		}
+	}
+
+	/** Ignores the caller's own revision, as etcd does for a lease without keys. */
+	private void checkUnchangedSince(AuthState state, AuthInfo caller) {
+		this.auth.checkUnchanged(new AuthInfo(caller.user(), state.revision()));
 	}
 
 	/** Identifies the caller; returns {@code null} if it may access all keys. */
@@ -222,7 +225,21 @@ public final class Authorizer {
 		if (!info.isAnonymous()) {
 			request.mergeHeader(info.header());
 		}
-		proposer.propose(request.build(), completion);
+		proposer.propose(request.build(), repeatingIfOvertaken(credentials, info, completion,
+				() -> propose(proposer, credentials, request, completion)));
+	}
+
+	/**
+	 * Returns the completion for a write, which repeats the write if a change of users or
+	 * roles overtakes it. See {@link RepeatingCompletion}.
+	 * @param caller the caller that the log entry names
+	 * @param completion receives the final outcome
+	 * @param repeat checks and proposes the write again; must not block
+	 */
+	public Completion repeatingIfOvertaken(Credentials credentials, AuthInfo caller, Completion completion,
+			Runnable repeat) {
+		return (caller.isAnonymous() || credentials.isEmbedded()) ? completion : new RepeatingCompletion(completion,
+				() -> identify(credentials).revision() > caller.revision(), repeat);
 	}
 
 }

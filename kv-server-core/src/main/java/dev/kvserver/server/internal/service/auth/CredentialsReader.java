@@ -6,9 +6,12 @@ import java.util.function.Function;
 import com.google.common.collect.Iterables;
 import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
+import dev.kvserver.server.internal.support.metrics.LimitedLogger;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -19,6 +22,11 @@ public final class CredentialsReader {
 	public static final Metadata.Key<String> TOKEN = key("token");
 
 	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(AuthInterceptor.class));
+
+	private static final Logger refusals = LimitedLogger.getLogger(AuthInterceptor.class);
+
+	/** No token is empty. */
+	private static final Credentials INVALID = Credentials.of("", null);
 
 	private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
 
@@ -66,10 +74,17 @@ public final class CredentialsReader {
 			String known = this.user.apply(call, headers);
 			return (known != null) ? Credentials.of(null, known) : shown(call, headers);
 		}
+		catch (SecurityException ex) {
+			// This is no failure of the server, and a revoked client keeps trying.
+			refusals.info("The authenticator has rejected a call of {} from {}: {}",
+					call.getMethodDescriptor().getFullMethodName(),
+					call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), ex.toString());
+			return INVALID;
+		}
 		catch (RuntimeException ex) {
 			FAILURES.report("The caller of " + call.getMethodDescriptor().getFullMethodName()
 					+ " could not be identified; the call is rejected", ex);
-			return Credentials.of("", null);
+			return INVALID;
 		}
 	}
 

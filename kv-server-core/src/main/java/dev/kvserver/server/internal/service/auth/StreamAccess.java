@@ -34,9 +34,9 @@ public final class StreamAccess {
 			LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName(),
 			ElectionGrpc.getObserveMethod().getFullMethodName());
 
-	private volatile List<BooleanSupplier> checks = List.of();
+	private volatile List<Check> checks = List.of();
 
-	private volatile @Nullable BooleanSupplier authenticator;
+	private volatile @Nullable Check authenticator;
 
 	private volatile Function<Supplier<?>, ?> surroundings = Supplier::get;
 
@@ -55,9 +55,12 @@ public final class StreamAccess {
 		return (caller != null) ? caller.stream() : null;
 	}
 
-	/** Adds a check, which will run like a {@link #repeatable} question. */
-	public void add(Supplier<Boolean> check) {
-		BooleanSupplier added = repeatable(check)::get;
+	/**
+	 * Adds a check, which will run like a {@link #repeatable} question.
+	 * @param judge see {@link Check}
+	 */
+	public void add(String judge, Supplier<Boolean> check) {
+		Check added = new Check(judge, repeatable(check)::get);
 		this.checks = Stream.concat(this.checks.stream(), Stream.of(added)).toList();
 	}
 
@@ -65,7 +68,7 @@ public final class StreamAccess {
 	 * Sets the check of the authenticator. Interceptors can consult the authenticator
 	 * several times for one call, and only its last answer determines the user.
 	 */
-	public void setAuthenticator(BooleanSupplier check) {
+	public void setAuthenticator(Check check) {
 		this.authenticator = check;
 	}
 
@@ -96,8 +99,8 @@ public final class StreamAccess {
 	}
 
 	/** Returns all checks. */
-	public List<BooleanSupplier> checks() {
-		BooleanSupplier last = this.authenticator;
+	public List<Check> checks() {
+		Check last = this.authenticator;
 		return (last != null) ? Stream.concat(this.checks.stream(), Stream.of(last)).toList() : this.checks;
 	}
 
@@ -118,6 +121,15 @@ public final class StreamAccess {
 	/** Returns the ranges of the watchers that are open on this stream. */
 	public Stream<KeyRange> watchers() {
 		return this.watchers.get();
+	}
+
+	/**
+	 * One of the checks.
+	 *
+	 * @param judge names what is asked for the log, such as "a guard"
+	 * @param allows asks it
+	 */
+	public record Check(String judge, BooleanSupplier allows) {
 	}
 
 }

@@ -48,7 +48,7 @@ final class GuardRecheck {
 			access.requireWatchers();
 		}
 		GuardRecheck recheck = new GuardRecheck(guard, effects, access);
-		access.add(recheck::isStillAllowed);
+		access.add("a guard", recheck::isStillAllowed);
 		return recheck;
 	}
 

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.internal.service.auth.CallerIdentity;
 import dev.kvserver.server.internal.service.auth.StreamAccess;
@@ -49,8 +50,10 @@ final class RecheckedAuthenticator implements KvAuthenticator {
 		CallerIdentity caller = CallerIdentity.CURRENT.get();
 		StreamAccess stream = (caller != null) ? caller.stream() : null;
 		if (caller != null && stream != null) {
-			stream.setAuthenticator(
-					new Check(caller, user, stream.<@Nullable String>repeatable(() -> ask(call, headers))));
+			String judge = "the authenticator"
+					+ ((user != null) ? ", which had named the user " + Text.quote(user) : "");
+			stream.setAuthenticator(new StreamAccess.Check(judge,
+					new Check(caller, user, stream.<@Nullable String>repeatable(() -> ask(call, headers)))));
 		}
 		return user;
 	}

@@ -2,9 +2,11 @@ package dev.kvserver.server.internal.service.interceptor;
 
 import java.util.Set;
 
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.server.internal.service.auth.StreamAccess;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -24,14 +26,17 @@ final class RecheckedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
 	private final StreamAccess access;
 
+	private final String principal;
+
 	private final Set<RecheckedCall<?, ?>> open;
 
 	/** Changed under the lock, so that no message is sent during or after the close. */
 	private volatile boolean closed;
 
-	RecheckedCall(ServerCall<Q, A> call, StreamAccess access, Set<RecheckedCall<?, ?>> open) {
+	RecheckedCall(ServerCall<Q, A> call, StreamAccess access, String principal, Set<RecheckedCall<?, ?>> open) {
 		super(call);
 		this.access = access;
+		this.principal = principal;
 		this.open = open;
 	}
 
@@ -48,6 +53,13 @@ final class RecheckedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
 	StreamAccess access() {
 		return this.access;
+	}
+
+	/** Names the method and the caller, for the log. */
+	String describe() {
+		return getMethodDescriptor().getFullMethodName() + " from "
+				+ getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
+				+ (this.principal.isEmpty() ? "" : " with the principal " + Text.quote(this.principal));
 	}
 
 	boolean isClosed() {

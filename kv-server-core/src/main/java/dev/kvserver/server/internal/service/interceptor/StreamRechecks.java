@@ -5,14 +5,16 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.Text;
 import dev.kvserver.server.extension.KvAuthenticator;
+import dev.kvserver.server.internal.service.auth.CallerIdentity;
 import dev.kvserver.server.internal.service.auth.StreamAccess;
+import dev.kvserver.server.internal.shared.extension.MappedAuthenticator;
 import dev.kvserver.server.internal.support.loop.WorkerPool;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
+import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -38,6 +40,9 @@ import org.slf4j.LoggerFactory;
 public final class StreamRechecks implements ServerInterceptor, AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(StreamRechecks.class);
+
+	/** A revoked tenant can have thousands of streams. */
+	private static final Logger endings = LimitedLogger.getLogger(StreamRechecks.class);
 
 	private static final FailureLog FAILURES = new FailureLog(logger);
 
@@ -79,7 +84,17 @@ public final class StreamRechecks implements ServerInterceptor, AutoCloseable {
 
 	/** Returns an authenticator whose answers for streams are checked again. */
 	public @Nullable KvAuthenticator including(@Nullable KvAuthenticator authenticator) {
-		return (authenticator != null) ? new RecheckedAuthenticator(authenticator, this.evidence, this.clock) : null;
+		return switch (authenticator) {
+			case null -> null;
+			// A caller that a mapping has accepted does not show that the directory
+			// works.
+			case MappedAuthenticator(var mappings, var own) -> new MappedAuthenticator(mappings, rechecked(own));
+			default -> rechecked(authenticator);
+		};
+	}
+
+	private KvAuthenticator rechecked(KvAuthenticator authenticator) {
+		return new RecheckedAuthenticator(authenticator, this.evidence, this.clock);
 	}
 
 	@Override
@@ -88,8 +103,9 @@ public final class StreamRechecks implements ServerInterceptor, AutoCloseable {
 		if (this.intervalNanos == 0 || !StreamAccess.isNeededBy(call.getMethodDescriptor())) {
 			return next.startCall(call, headers);
 		}
+		CallerIdentity caller = CallerIdentity.CURRENT.get();
 		StreamAccess access = StreamAccess.current();
-		if (access == null) {
+		if (caller == null || access == null) {
 			if (!this.warnedOfContext.getAndSet(true)) {
 				logger.warn("An interceptor has dropped the gRPC context of a stream, so the stream stays open if its "
 						+ "caller is no longer allowed. If the interceptor passes calls on from another thread, "
@@ -100,7 +116,7 @@ public final class StreamRechecks implements ServerInterceptor, AutoCloseable {
 		if (!this.started) {
 			start();
 		}
-		return new RecheckedCall<>(call, access, this.open).start(headers, next);
+		return new RecheckedCall<>(call, access, caller.principal(), this.open).start(headers, next);
 	}
 
 	private synchronized void start() {
@@ -187,7 +203,7 @@ public final class StreamRechecks implements ServerInterceptor, AutoCloseable {
 
 		private void check(RecheckedCall<?, ?> stream) {
 			boolean decided = true;
-			for (BooleanSupplier check : stream.access().checks()) {
+			for (StreamAccess.Check check : stream.access().checks()) {
 				if (stream.isClosed() || StreamRechecks.this.closed) {
 					return;
 				}
@@ -199,13 +215,15 @@ public final class StreamRechecks implements ServerInterceptor, AutoCloseable {
 		}
 
 		/** Closes the stream if a check fails, and returns whether it gave an answer. */
-		private boolean apply(BooleanSupplier check, RecheckedCall<?, ?> stream) {
+		private boolean apply(StreamAccess.Check check, RecheckedCall<?, ?> stream) {
 			long startNanos = this.endNanos;
 			try {
-				boolean allowed = check.getAsBoolean();
+				boolean allowed = check.allows().getAsBoolean();
 				this.endNanos = StreamRechecks.this.clock.nanoTime();
 				this.answeringNanos += this.endNanos - startNanos;
-				if (!allowed) {
+				if (!allowed && !stream.isClosed()) {
+					endings.info("Ending the stream {}, since it is no longer allowed by {}", stream.describe(),
+							check.judge());
 					stream.close(NO_LONGER_ALLOWED, new Metadata());
 				}
 				return true;

@@ -129,7 +129,8 @@ final class KvWrites {
 			if (cost.copies() > 1) {
 				request.getHeaderBuilder().setMaxCopiedBytes(maxCopiedBytes());
 			}
-			checkPrefixes(request.build(), caller, cost, completion);
+			checkPrefixes(request.build(), caller, cost, this.authorizer.repeatingIfOvertaken(caller, user, completion,
+					() -> admit(request.clearHeader(), caller, completion)));
 		});
 	}
 

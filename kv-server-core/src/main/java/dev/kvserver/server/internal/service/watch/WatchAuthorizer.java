@@ -32,6 +32,14 @@ public interface WatchAuthorizer {
 	}
 
 	/**
+	 * Whether a caller who has lost a permission might regain it by logging in, which a
+	 * client can only do for a new stream. Called on the watch thread.
+	 */
+	default boolean needsLogin() {
+		return user().isEmpty();
+	}
+
+	/**
 	 * The user who passed the latest successful permission check. Called on the watch
 	 * thread.
 	 * @return the name; empty if auth was disabled, and for the embedded store

@@ -510,13 +510,13 @@ public final class WatchLoop implements Agent, EventSink {
 
 	/**
 	 * Stops sending events to a watcher that has lost its permission. {@link CatchUp}
-	 * cancels the watcher when its stream is ready. A stream without a user was opened
-	 * before authentication was enabled. In that case the whole stream is closed, since a
-	 * client can only present its token on a new stream.
+	 * cancels the watcher when its stream is ready. If the stream was opened before
+	 * authentication was enabled, or with a password that has been replaced, the whole
+	 * stream is closed, since a client can only present another token on a new stream.
 	 */
 	private void deny(Watcher watcher) {
 		WatchStream stream = watcher.stream();
-		if (stream.authorizer().user().isEmpty()) {
+		if (stream.authorizer().needsLogin()) {
 			stream.sink().loginRequired();
 			stream.close();
 			return;

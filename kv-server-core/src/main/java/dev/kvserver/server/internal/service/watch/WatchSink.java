@@ -56,7 +56,7 @@ public interface WatchSink {
 	 */
 	void handled(int requests);
 
-	/** Called before the stream ends because authentication was enabled. */
+	/** Called before the stream ends because its caller has to log in. */
 	default void loginRequired() {
 		// By default, the client gets the same error as when the server stops.
 	}

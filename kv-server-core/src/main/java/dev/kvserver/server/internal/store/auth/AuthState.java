@@ -60,8 +60,12 @@ public final class AuthState {
 		this.notes = notes;
 	}
 
-	/** A user and the permissions of each of its roles. */
-	private record ResolvedUser(User user, boolean root, List<KeyIntervals> readable, List<KeyIntervals> writable) {
+	/**
+	 * A user and the permissions of each of its roles. Neither has changed after the auth
+	 * revision {@code sinceRevision}, which is not stored and may differ between members.
+	 */
+	private record ResolvedUser(User user, boolean root, List<KeyIntervals> readable, List<KeyIntervals> writable,
+			long sinceRevision) {
 	}
 
 	/** A role and its permissions, which all its users share. */
@@ -217,21 +221,19 @@ public final class AuthState {
 	}
 
 	/**
-	 * Checks, after a read, that users and roles have not changed since the caller was
-	 * identified.
+	 * Checks, after a read, that the caller's user and roles have not changed since it
+	 * was identified. Unlike in etcd, changes of other users and roles do not matter.
 	 * @param info the caller
 	 * @throws dev.kvserver.api.EtcdException {@code AUTH_OLD_REVISION}
 	 */
 	public void checkUnchanged(AuthInfo info) {
-		if (info.revision() != 0 && info.revision() != this.revision && !info.equals(AuthInfo.EMBEDDER)) {
+		if (info.isAnonymous() || info.revision() == this.revision || info.equals(AuthInfo.EMBEDDER)) {
+			return;
+		}
+		ResolvedUser user = this.users.get(info.user());
+		if (user == null || info.revision() < user.sinceRevision || info.revision() > this.revision) {
 			throw EtcdError.AUTH_OLD_REVISION.exception();
 		}
-	}
-
-	/** Whether a user and its roles have stayed untouched since an earlier state. */
-	@SuppressWarnings("ReferenceEquality") // a change replaces the entry
-	boolean hasSameUser(AuthState earlier, String name) {
-		return this.users.get(name) == earlier.users.get(name);
 	}
 
 	/**
@@ -300,7 +302,9 @@ public final class AuthState {
 	static AuthState of(boolean enabled, long revision, List<User> users, List<Role> roles) {
 		Map<String, ResolvedRole> byName = new HashMap<>();
 		roles.forEach((role) -> byName.put(role.getName().toStringUtf8(), resolve(role)));
-		return new AuthState(enabled, revision, Map.of(), byName, Map.of()).withUsers(users);
+		Map<String, ResolvedUser> resolved = new HashMap<>();
+		users.forEach((user) -> resolved.put(user.getName().toStringUtf8(), resolve(user, byName, revision)));
+		return new AuthState(enabled, revision, resolved, byName, Map.of());
 	}
 
 	/** The values of {@link DeclarationMetadata}, sorted by name. */
@@ -326,6 +330,11 @@ public final class AuthState {
 		return new AuthState(nextEnabled, this.revision, this.users, this.roles, this.notes);
 	}
 
+	/** The auth revision that a change of this state gets. */
+	long nextRevision() {
+		return this.revision + 1;
+	}
+
 	AuthState withRevision(long nextRevision) {
 		return new AuthState(this.enabled, nextRevision, this.users, this.roles, this.notes);
 	}
@@ -333,7 +342,8 @@ public final class AuthState {
 	/** Adds users, or replaces those with the same name. */
 	AuthState withUsers(List<User> changed) {
 		Map<String, ResolvedUser> nextUsers = new HashMap<>(this.users);
-		changed.forEach((user) -> nextUsers.put(user.getName().toStringUtf8(), resolve(user, this.roles)));
+		changed
+			.forEach((user) -> nextUsers.put(user.getName().toStringUtf8(), resolve(user, this.roles, nextRevision())));
 		return new AuthState(this.enabled, this.revision, nextUsers, this.roles, this.notes);
 	}
 
@@ -358,12 +368,12 @@ public final class AuthState {
 	/** Replaces the roles, and updates the permissions of users with the changed role. */
 	private AuthState withRoles(Map<String, ResolvedRole> nextRoles, String changed) {
 		Map<String, ResolvedUser> nextUsers = new HashMap<>(this.users);
-		nextUsers.replaceAll(
-				(name, user) -> user.user.getRolesList().contains(changed) ? resolve(user.user, nextRoles) : user);
+		nextUsers.replaceAll((name, user) -> user.user.getRolesList().contains(changed)
+				? resolve(user.user, nextRoles, nextRevision()) : user);
 		return new AuthState(this.enabled, this.revision, nextUsers, nextRoles, this.notes);
 	}
 
-	private static ResolvedUser resolve(User user, Map<String, ResolvedRole> roles) {
+	private static ResolvedUser resolve(User user, Map<String, ResolvedRole> roles, long sinceRevision) {
 		List<KeyIntervals> readable = new ArrayList<>();
 		List<KeyIntervals> writable = new ArrayList<>();
 		for (String name : user.getRolesList()) {
@@ -373,7 +383,7 @@ public final class AuthState {
 				writable.add(role.writable);
 			}
 		}
-		return new ResolvedUser(user, user.getRolesList().contains(ROOT), readable, writable);
+		return new ResolvedUser(user, user.getRolesList().contains(ROOT), readable, writable, sinceRevision);
 	}
 
 	private static ResolvedRole resolve(Role role) {

@@ -105,35 +105,14 @@ public final class AuthStore {
 	}
 
 	/**
-	 * Checks, after a read, that users and roles have not changed since the read was
-	 * permitted. The data may be newer than the published permissions, and a value that
-	 * was put after a permission was revoked must not be returned. Any thread.
+	 * Checks, after a read, that the caller's user and roles have not changed since the
+	 * read was permitted. The data may be newer than the published permissions, and a
+	 * value that was put after a permission was revoked must not be returned. Any thread.
 	 * @param info the caller
 	 * @throws dev.kvserver.api.EtcdException {@code AUTH_OLD_REVISION}
 	 */
 	public void checkUnchanged(AuthInfo info) {
 		this.announced.checkUnchanged(info);
-	}
-
-	/**
-	 * Checks that users and roles have not changed since an auth revision. Any thread.
-	 * @param revision the auth revision
-	 * @throws dev.kvserver.api.EtcdException {@code AUTH_OLD_REVISION}
-	 */
-	public void checkUnchanged(long revision) {
-		if (this.announced.revision() != revision) {
-			throw EtcdError.AUTH_OLD_REVISION.exception();
-		}
-	}
-
-	/**
-	 * Checks that one user and its roles have not changed since a state. Any thread.
-	 * @param state the state with which the user's request was checked
-	 * @param user the name of the user
-	 * @throws dev.kvserver.api.EtcdException {@code AUTH_OLD_REVISION}
-	 */
-	public void checkUserUnchanged(AuthState state, String user) {
-		refuseIf(!this.announced.hasSameUser(state, user), EtcdError.AUTH_OLD_REVISION);
 	}
 
 	/**
@@ -483,7 +462,7 @@ public final class AuthStore {
 	}
 
 	private void change(AuthState next, WriteBatch batch) {
-		long revision = this.current.revision() + 1;
+		long revision = this.current.nextRevision();
 		AuthBuckets.putRevision(batch, revision);
 		this.current = next.withRevision(revision);
 	}

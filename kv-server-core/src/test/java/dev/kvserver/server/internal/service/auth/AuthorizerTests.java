@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.service.auth;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -12,6 +13,7 @@ import dev.kvserver.proto.etcdserverpb.AuthRoleRevokePermissionRequest;
 import dev.kvserver.proto.etcdserverpb.AuthUserAddRequest;
 import dev.kvserver.proto.etcdserverpb.AuthUserChangePasswordRequest;
 import dev.kvserver.server.internal.replication.apply.Effect;
+import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.store.auth.AuthInfo;
 import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.Credentials;
@@ -146,10 +148,13 @@ class AuthorizerTests {
 	}
 
 	@Test
-	void renewalMayOverlapAChangeOfAnotherUserButNotOfItsOwnRole() {
+	void readsAndRenewalsMayOverlapAChangeOfAnotherUserButNotOfTheirOwnRole() {
+		AuthInfo reader = read(this.alice);
 		this.store.addUser(AuthUserAddRequest.newBuilder().setName("bob").build(), this.storage.newBatch());
 		this.store.addRole("guests", this.storage.newBatch());
 		this.store.announce();
+		this.authorizer.checkUnchanged(reader);
+		this.authorizer.checkKeys(this.alice, List.of(new byte[] { 'b' }));
 		this.authorizer.checkRenew(this.alice, null);
 		this.store.revokePermission(AuthRoleRevokePermissionRequest.newBuilder()
 			.setRole("staff")
@@ -157,7 +162,26 @@ class AuthorizerTests {
 			.setRangeEnd(ByteString.copyFromUtf8("\0"))
 			.build(), this.storage.newBatch());
 		this.store.announce();
+		assertRejected(EtcdError.AUTH_OLD_REVISION, () -> this.authorizer.checkUnchanged(reader));
 		assertRejected(EtcdError.AUTH_OLD_REVISION, () -> this.authorizer.checkRenew(this.alice, null));
+	}
+
+	@Test
+	void overtakenWriteIsOnlyRepeatedWithValidCredentialsAndANewerRevision() {
+		Credentials token = Credentials.of(this.store.login("alice", "random", 1), null);
+		AuthInfo writer = read(token);
+		List<String> outcomes = new ArrayList<>();
+		Completion write = this.authorizer.repeatingIfOvertaken(token, writer,
+				Completion.of((response) -> outcomes.add("done"), (failure) -> outcomes.add("" + failure.getMessage())),
+				() -> outcomes.add("repeated"));
+		write.failed(EtcdError.AUTH_OLD_REVISION.exception());
+		apply((batch) -> this.store.addRole("guests", batch));
+		write.failed(EtcdError.AUTH_OLD_REVISION.exception());
+		write.failed(EtcdError.TIMEOUT.exception());
+		apply((batch) -> this.store.deleteUser("alice", batch));
+		write.failed(EtcdError.AUTH_OLD_REVISION.exception());
+		assertThat(outcomes).containsExactly(EtcdError.AUTH_OLD_REVISION.text(), "repeated", EtcdError.TIMEOUT.text(),
+				EtcdError.INVALID_AUTH_TOKEN.text());
 	}
 
 	@Test

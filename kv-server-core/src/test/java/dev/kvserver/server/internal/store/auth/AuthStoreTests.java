@@ -223,6 +223,9 @@ class AuthStoreTests {
 		this.store.publish();
 		AuthInfo reader = new AuthInfo("root", this.store.state().revision());
 		this.store.addRole("r", this.batch);
+		this.store.announce();
+		this.store.checkUnchanged(reader);
+		this.store.grantRole("root", "r", this.batch);
 		this.store.checkUnchanged(reader);
 		this.store.announce();
 		assertThat(this.store.state().revision()).isEqualTo(reader.revision());

@@ -3,6 +3,7 @@ package dev.kvserver.raft.internal;
 import java.nio.file.Path;
 import java.util.Set;
 
+import dev.kvserver.server.ChangingTenants;
 import dev.kvserver.server.KvAdmin;
 import dev.kvserver.server.RevocableAgents;
 import dev.kvserver.server.ServerCluster;
@@ -35,6 +36,8 @@ class ClusterRechecksTests {
 			for (int replica : new int[] { FORWARDING, cluster.follower(), cluster.leader() }) {
 				agents.assertOnlyRevokedStreamsEnd(cluster.get(replica), cluster.channel(replica), () -> {
 				});
+				ChangingTenants.assertAnotherTenantIsUndisturbed(cluster.get(cluster.leader()).admin(),
+						cluster.channel(replica));
 			}
 			KvAdmin admin = cluster.get(FORWARDING).admin();
 			admin.putUser("globex", "first", "globex/");

@@ -45,8 +45,8 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 	private static final int READY_BYTES = 1 << 20;
 
 	/** Uses UNAVAILABLE, so that the client logs in and resumes its watchers. */
-	private static final Status LOGIN_REQUIRED = Status.UNAVAILABLE
-		.withDescription("kvserver: authentication was enabled after this stream was opened");
+	private static final Status LOGIN_REQUIRED = Status.UNAVAILABLE.withDescription(
+			"kvserver: authentication was enabled or the password has changed since this stream was opened");
 
 	private final ServerCall<WatchRequest, InputStream> call;
 

@@ -9,6 +9,7 @@ import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.internal.access.SecurityInterceptors;
 import dev.kvserver.server.internal.shared.extension.KvLoginLimit;
+import dev.kvserver.server.internal.shared.extension.MappedAuthenticator;
 import dev.kvserver.spring.boot.server.properties.AuthProperties;
 import dev.kvserver.spring.boot.server.properties.InterceptorProperties;
 import dev.kvserver.spring.boot.server.properties.PrincipalMapping;
@@ -95,7 +96,8 @@ public final class BuiltInInterceptors {
 					"Principals come from Spring Security. Add the dependency 'spring-boot-starter-security', "
 							+ "and do not exclude 'spring-boot-starter-grpc-server'.");
 		}
-		return new PrincipalAuthenticator(principals, own);
+		KvAuthenticator mappings = new PrincipalAuthenticator(principals);
+		return (own != null) ? new MappedAuthenticator(mappings, own) : mappings;
 	}
 
 	/**

@@ -1,7 +1,9 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import dev.kvserver.spring.boot.server.properties.InterceptorProperties;
@@ -62,10 +64,29 @@ public final class EtcdServiceConfigurer extends DefaultGrpcServiceConfigurer {
 			this.nonBlocking.add(service.getServiceDescriptor().getName());
 			return service;
 		}
-		ServerServiceDefinition intercepted = super.configure(
-				new GrpcServiceSpec(etcd::bindWithoutGlobalOnes, spec.serviceInfo()),
-				(factory != null) ? new ProtectingFactory(factory, chain) : null);
+		GrpcServiceSpec withoutGlobalOnes = new GrpcServiceSpec(etcd::bindWithoutGlobalOnes, spec.serviceInfo());
+		ServerServiceDefinition intercepted = (factory != null) ? withGlobalOnes(withoutGlobalOnes, factory, chain)
+				: super.configure(withoutGlobalOnes, null);
 		return ServerInterceptors.interceptForward(intercepted, chain.beforeGlobalOnes());
+	}
+
+	/**
+	 * Lets Spring gRPC apply the global interceptors. With Spring Security, that takes
+	 * two steps, so that {@link SecurityRecheck} sees a call before later interceptors
+	 * change it. The service's own interceptors can be sorted in between the global ones,
+	 * which only works in a single step.
+	 */
+	private ServerServiceDefinition withGlobalOnes(GrpcServiceSpec spec, GrpcServerFactory factory,
+			InterceptorChain chain) {
+		List<ServerInterceptor> first = chain.globalOnesUpToSecurity();
+		if (first.isEmpty() || hasInterceptors(spec.serviceInfo())) {
+			return super.configure(spec, new ProtectingFactory(factory, chain, (interceptor) -> true));
+		}
+		ServerServiceDefinition rest = super.configure(spec,
+				new ProtectingFactory(factory, chain, Predicate.not(first::contains)));
+		ServerServiceDefinition noting = ServerInterceptors.intercept(rest, SecurityRecheck::noteAdmission);
+		return super.configure(new GrpcServiceSpec(() -> noting, spec.serviceInfo()),
+				new ProtectingFactory(factory, chain, first::contains));
 	}
 
 	/** Returns the names of the services whose calls may stay on Netty's event loop. */
@@ -102,13 +123,20 @@ public final class EtcdServiceConfigurer extends DefaultGrpcServiceConfigurer {
 
 		private final InterceptorChain chain;
 
-		ProtectingFactory(GrpcServerFactory factory, InterceptorChain chain) {
+		/** The global interceptors that the current step applies. */
+		private final Predicate<ServerInterceptor> inStep;
+
+		ProtectingFactory(GrpcServerFactory factory, InterceptorChain chain, Predicate<ServerInterceptor> inStep) {
 			this.factory = factory;
 			this.chain = chain;
+			this.inStep = inStep;
 		}
 
 		@Override
 		public boolean supports(ServerInterceptor interceptor, ServerServiceDefinition service) {
+			if (!this.inStep.test(interceptor)) {
+				return false;
+			}
 			if (this.factory.supports(interceptor, service) || this.chain.isLoginLimit(interceptor)) {
 				return true;
 			}

@@ -141,12 +141,12 @@ public final class InterceptorChain {
 		List<ServerInterceptor> chain = new ArrayList<>();
 		List<ServerInterceptor> outside = global.stream().filter(GrpcLibraries::isSpringSecurity).toList();
 		if (!outside.isEmpty()) {
-			chain.add(new SecurityRecheck(outside));
+			chain.add(SecurityRecheck.afterGlobal(outside));
 		}
 		for (ServerInterceptor bean : second) {
 			chain.add(SpringSecurityInterceptor.mark(bean));
 			if (GrpcLibraries.isSpringSecurity(bean)) {
-				chain.add(new SecurityRecheck(List.of(bean)));
+				chain.add(SecurityRecheck.after(bean));
 			}
 		}
 		if (GrpcLibraries.SPRING_SECURITY && (!second.isEmpty() || !global.isEmpty() || authenticator() != null)) {
@@ -171,6 +171,19 @@ public final class InterceptorChain {
 		return Stream.of(this.observers.values(), notGlobal(), this.limits.values())
 			.flatMap(Collection::stream)
 			.noneMatch(KvServerInterceptor::mayBlock);
+	}
+
+	/**
+	 * Returns the global interceptors up to Spring Security's last one, in their order.
+	 * The list is empty without Spring Security.
+	 */
+	List<ServerInterceptor> globalOnesUpToSecurity() {
+		return this.beans.global()
+			.reversed()
+			.stream()
+			.dropWhile((bean) -> !GrpcLibraries.isSpringSecurity(bean))
+			.toList()
+			.reversed();
 	}
 
 	/** Whether Spring's server has a global interceptor that matters for etcd's calls. */

@@ -29,9 +29,7 @@ final class PrincipalAuthenticator implements KvAuthenticator {
 
 	private final List<PrincipalMapping> mappings;
 
-	private final @Nullable KvAuthenticator otherwise;
-
-	PrincipalAuthenticator(List<PrincipalMapping> mappings, @Nullable KvAuthenticator otherwise) {
+	PrincipalAuthenticator(List<PrincipalMapping> mappings) {
 		for (int i = 0; i < mappings.size(); i++) {
 			PrincipalMapping mapping = mappings.get(i);
 			if (StringUtils.hasText(mapping.getName()) == StringUtils.hasText(mapping.getAuthority())
@@ -41,7 +39,6 @@ final class PrincipalAuthenticator implements KvAuthenticator {
 			}
 		}
 		this.mappings = List.copyOf(mappings);
-		this.otherwise = otherwise;
 	}
 
 	@Override
@@ -55,7 +52,7 @@ final class PrincipalAuthenticator implements KvAuthenticator {
 				}
 			}
 		}
-		return (this.otherwise != null) ? this.otherwise.user(call, headers) : null;
+		return null;
 	}
 
 	private static boolean matches(PrincipalMapping mapping, Authentication principal) {
