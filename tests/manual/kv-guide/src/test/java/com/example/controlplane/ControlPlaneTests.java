@@ -60,10 +60,12 @@ class ControlPlaneTests {
 					assertThatException().isThrownBy(() -> put(etcd, key, 1))
 						.withMessageContaining("permission denied");
 				}
+				this.plane.client.put("quotas/tenants/acme/", "100MB");
 				this.plane.tenants.remove("acme");
 				assertThatException().isThrownBy(() -> put(etcd, "tenants/acme/data/2", 1))
 					.withMessageContaining("invalid auth token");
 				assertThat(this.plane.client.getAll("tenants/acme/")).isEmpty();
+				assertThat(this.plane.client.getAll("quotas/tenants/acme/")).isEmpty();
 			}
 		}
 

@@ -43,6 +43,7 @@ class Tenants {
 		this.client.deleteAll("api-keys/" + tenant + "/");
 		this.client.deleteAll("tenants/" + tenant + "/");
 		this.client.deleteAll("agents/" + tenant + "/");
+		this.client.delete("quotas/tenants/" + tenant + "/");
 	}
 
 }
