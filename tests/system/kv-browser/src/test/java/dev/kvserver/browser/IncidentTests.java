@@ -131,7 +131,9 @@ class IncidentTests {
 					.compact(CompactionRequest.newBuilder().setRevision(kv.revision()).setPhysical(true).build())
 					.join();
 			}
-			expect(tab.show("overview").find(".gauges > div").first()).containsText("1.0 MB of 8.0 MB");
+			// The quota counts the value, and a buffer of up to 1 MB for the metadata.
+			expect(tab.show("overview").find(".gauges > div").first())
+				.containsText(Pattern.compile("\\s(1\\.\\d|2\\.0) MB of 8\\.0 MB"));
 			expect(tab.find(".bar.bad")).hasCount(0);
 			expect(tab.find(".top .state")).hasText("Healthy");
 		}

@@ -86,13 +86,13 @@ class PermissionTests {
 		grant("prefix", "app/*");
 		this.root.press("Grant");
 		assertThat(this.root.dialog().locator("input:invalid").count()).as("unanswered").isEqualTo(2);
-		this.root.dialog().locator("[value=wildcard]").check();
+		this.root.field("Any ending: grant the prefix app/").check();
 		this.root.agree("Grant");
 		grant("key", "app/*");
-		this.root.field("Grant the key app/*").check();
+		this.root.field("A part of the key: grant the key app/*").check();
 		this.root.agree("Grant");
 		grant("key", "*");
-		this.root.field("Grant all keys").check();
+		this.root.field("Any ending: grant all keys").check();
 		this.root.agree("Grant");
 		expect(this.root.row("warehouse").locator(".badge"))
 			.hasText(new String[] { "read all keys", "read the prefix app/", "read the key app/*" });

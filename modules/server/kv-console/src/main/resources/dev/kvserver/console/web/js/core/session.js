@@ -282,7 +282,7 @@ function expiryOf(token) {
 }
 
 /**
- * NaN if the token does not tell.
+ * Returns when a token expires, or NaN if the token does not tell.
  * @param {string} token
  */
 function expiryMillis(token) {

@@ -66,10 +66,10 @@ export function grantPermission({ name }) {
 
 /** People write a prefix as "app/*", but for the server, a star is an ordinary character. */
 function starQuestion(scope, key) {
-	const answer = (star) => html`<label><input type="radio" name="star" value=${star} required>
-		Grant ${describe(ofRequest(rangeOf({ scope, key, star })))}</label>`;
+	const answer = (star, meaning) => html`<label><input type="radio" name="star" value=${star} required>
+		${meaning}: grant ${describe(ofRequest(rangeOf({ scope, key, star })))}</label>`;
 	return html`<fieldset><legend>Does the star stand for any ending, or is it a part of the key?</legend>
-		${answer('wildcard')}${answer('literal')}</fieldset>`;
+		${answer('wildcard', 'Any ending')}${answer('literal', 'A part of the key')}</fieldset>`;
 }
 
 /** The fields of a permission for the keys that the user has chosen. */
