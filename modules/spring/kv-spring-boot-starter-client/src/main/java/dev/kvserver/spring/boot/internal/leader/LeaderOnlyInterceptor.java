@@ -15,6 +15,7 @@ import dev.kvserver.api.internal.Causes;
 import dev.kvserver.api.internal.Text;
 import dev.kvserver.spring.boot.internal.support.MethodAdvisingPostProcessor;
 import dev.kvserver.spring.boot.job.KvJobOutcome;
+import dev.kvserver.spring.boot.listener.KvListener;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.apache.commons.logging.Log;
@@ -112,8 +113,8 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 	}
 
 	/**
-	 * Proceeds with the call, and handles a job's expected interruption, which Spring
-	 * would otherwise log as an error.
+	 * Proceeds with the call, and handles the expected interruption of a job or a
+	 * listener, which would otherwise be logged as an error.
 	 */
 	private static @Nullable Object proceed(MethodInvocation invocation, Method method, LeaderRole role)
 			throws Throwable {
@@ -121,7 +122,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 			return invocation.proceed();
 		}
 		catch (Exception ex) {
-			if (!role.work().wasInterruptedHere() || !isInterruption(ex) || !isJob(method)) {
+			if (!role.work().wasInterruptedHere() || !isInterruption(ex) || !isCalledInBackground(method)) {
 				throw ex;
 			}
 			logger.info("Interrupted " + ClassUtils.getQualifiedMethodName(method) + ", since the leadership of "
@@ -132,10 +133,11 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 	}
 
 	/** Whether the method usually has no caller that could handle its exception. */
-	private static boolean isJob(Method method) {
+	private static boolean isCalledInBackground(Method method) {
 		boolean async = AnnotatedElementUtils.hasAnnotation(method, Async.class)
 				|| AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class);
 		return (async && method.getReturnType() == void.class)
+				|| AnnotatedElementUtils.hasAnnotation(method, KvListener.class)
 				|| !AnnotatedElementUtils.findMergedRepeatableAnnotations(method, Scheduled.class).isEmpty();
 	}
 

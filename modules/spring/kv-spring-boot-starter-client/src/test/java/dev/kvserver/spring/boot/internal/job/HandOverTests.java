@@ -3,6 +3,7 @@ package dev.kvserver.spring.boot.internal.job;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
 import dev.kvserver.client.concurrency.KvElection;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -29,6 +31,8 @@ class HandOverTests extends JobInstances {
 
 	/** Is waited for without regard to interruptions, like a JDBC statement. */
 	private final CompletableFuture<Void> statement = new CompletableFuture<>();
+
+	private volatile Runnable handling = this.statement::join;
 
 	@AfterEach
 	void endStatement() {
@@ -79,6 +83,18 @@ class HandOverTests extends JobInstances {
 		await().untilAsserted(() -> assertThat(this.received).containsExactly("blue: first", "green: first"));
 	}
 
+	@Test
+	void interruptedCallIsRepeatedAndNotLoggedAsAFailure(CapturedOutput output) {
+		this.work.mayEnd = new CountDownLatch(1);
+		this.handling = () -> this.work.run("listener");
+		Instance blue = startWithListener("blue", "kv.leader.hand-over-timeout=1ms");
+		startWithListener("green");
+		beginCall();
+		blue.context.close();
+		await().untilAsserted(() -> assertThat(this.received).containsExactly("blue: first", "green: first"));
+		assertThat(output).contains("Orders.changed, since the leadership of 'shop' ends").doesNotContain("has failed");
+	}
+
 	private void beginCall() {
 		this.client.put("orders/1", "first");
 		await("the call").until(() -> !this.received.isEmpty());
@@ -94,7 +110,7 @@ class HandOverTests extends JobInstances {
 		instance.context.registerBean("jobs", Hourly.class, step(name));
 		instance.context.registerBean("orders", Orders.class, () -> new Orders((order) -> {
 			this.received.add(name + ": " + order);
-			this.statement.join();
+			this.handling.run();
 		}));
 		instance.context.refresh();
 		await("the candidacies").until(() -> instance.leadership()
