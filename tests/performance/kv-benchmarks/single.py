@@ -1,6 +1,7 @@
 """Single servers, also with TLS or in an application."""
 import copy
 import shutil
+import socket
 import subprocess
 import sys
 import tempfile
@@ -100,8 +101,18 @@ class Application(Server):
             '--spring.grpc.server.address=127.0.0.1', f'--spring.grpc.server.port={self.spring_port}', *arguments],
             False)
 
+    def await_springs_server(self) -> None:
+        """Spring's server only opens its port after the client port has reported that it is ready."""
+        for _ in range(600):
+            try:
+                return socket.create_connection(('127.0.0.1', self.spring_port)).close()
+            except OSError:
+                time.sleep(0.1)
+        sys.exit(f"Spring's gRPC server does not start, see {self.directory}/log")
+
     def on_springs_server(self):
         """The same process at the address of Spring's gRPC server, which needs the argument EXPOSE."""
+        self.await_springs_server()
         other = copy.copy(self)
         other.address = f'127.0.0.1:{self.spring_port}'
         other.url = f'http://{other.address}'
