@@ -25,10 +25,12 @@ public class DefaultKvServerObservationConvention implements KvServerObservation
 	public KeyValues getLowCardinalityKeyValues(KvServerObservationContext context) {
 		MethodDescriptor<?, ?> method = context.getCall().getMethodDescriptor();
 		Status status = context.getStatus();
-		return KeyValues.of(ObservationKey.SYSTEM.withValue("grpc"),
-				ObservationKey.SERVICE.withValue(String.valueOf(method.getServiceName())),
+		// The keys are in alphabetical order, so that Micrometer does not have to sort
+		// them.
+		return KeyValues.of(ObservationKey.STATUS.withValue((status != null) ? status.getCode().name() : "none"),
 				ObservationKey.METHOD.withValue(String.valueOf(method.getBareMethodName())),
-				ObservationKey.STATUS.withValue((status != null) ? status.getCode().name() : "none"));
+				ObservationKey.SERVICE.withValue(String.valueOf(method.getServiceName())),
+				ObservationKey.SYSTEM.withValue("grpc"));
 	}
 
 }
