@@ -86,7 +86,7 @@
 		<net-devh.version>3.1.0.RELEASE</net-devh.version>
 		<netbeans-profiler.version>RELEASE320</netbeans-profiler.version>
 		<nullaway.version>0.14.4</nullaway.version>
-		<opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
+		<opentelemetry-proto.version>1.12.0-alpha</opentelemetry-proto.version>
 		<prometheus-scraper.version>0.23.0.Final</prometheus-scraper.version>
 		<protobuf-maven-plugin.version>5.1.14</protobuf-maven-plugin.version>
 		<rocksdb.version>11.14.0</rocksdb.version>
