@@ -33,8 +33,10 @@ class SharedPrefixQuotaTests extends OnPostgres {
 	}
 
 	private KvServer start() {
-		return startInstance((database, options) -> options
+		KvServer instance = startInstance((database, options) -> options
 			.store(options.build().store().toBuilder().prefixQuotaBytes(Map.of("t/*/", (long) QUOTA)).build()));
+		instance.listen();
+		return instance;
 	}
 
 }
