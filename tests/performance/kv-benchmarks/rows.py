@@ -103,7 +103,8 @@ class Rows:
         return [*self.small_calls(), self.load('put for 1,000 watchers', 'put', calls=16, watchers=1000)]
 
     def secured(self) -> list[Row]:
-        return [*self.small_get(), self.write('lock', 'lock', count=1000, calls=16)]
+        return [*self.small_get(), self.write('lock', 'lock', count=1000, calls=16),
+                self.write('lock of the lock service', 'lock-service', count=1000, calls=16)]
 
     def rechecked(self) -> list[Row]:
         watchers = Call('hold-watchers', {'count': 10_000, 'streams': 1000})

@@ -9,17 +9,19 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	recipes "go.etcd.io/etcd/client/v3/concurrency"
+	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
 )
 
 var otherOperations = map[string]operation{
-	"lease":      withValue(lease),
-	"keep-alive": keepAlive,
-	"lock":       lock,
-	"election":   election,
-	"status":     plain(func() { must(client.Status(ctx, flag.Arg(1))) }),
-	"hash":       plain(func() { must(pb.NewMaintenanceClient(client.ActiveConnection()).HashKV(ctx, &pb.HashKVRequest{})) }),
-	"snapshot":   plain(func() { must(io.Copy(io.Discard, must(client.SnapshotWithVersion(ctx)).Snapshot)) }),
-	"connect":    plain(connect),
+	"lease":        withValue(lease),
+	"keep-alive":   keepAlive,
+	"lock":         lock,
+	"lock-service": lockService,
+	"election":     election,
+	"status":       plain(func() { must(client.Status(ctx, flag.Arg(1))) }),
+	"hash":         plain(func() { must(pb.NewMaintenanceClient(client.ActiveConnection()).HashKV(ctx, &pb.HashKVRequest{})) }),
+	"snapshot":     plain(func() { must(io.Copy(io.Discard, must(client.SnapshotWithVersion(ctx)).Snapshot)) }),
+	"connect":      plain(connect),
 }
 
 // lease attaches count keys to a new lease, and revokes it.
@@ -54,6 +56,16 @@ func lock() func() {
 		mutex := recipes.NewMutex(session, key(rand.IntN(*count)))
 		check(mutex.Lock(ctx))
 		check(mutex.Unlock(ctx))
+	}
+}
+
+// lockService lets the server take the lock. The recipe of etcd's client only uses the KV service.
+func lockService() func() {
+	lease := int64(must(recipes.NewSession(client)).Lease())
+	locks := v3lockpb.NewLockClient(client.ActiveConnection())
+	return func() {
+		held := must(locks.Lock(ctx, &v3lockpb.LockRequest{Name: []byte(key(rand.IntN(*count))), Lease: lease}))
+		must(locks.Unlock(ctx, &v3lockpb.UnlockRequest{Key: held.Key}))
 	}
 }
 
