@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import dev.kvserver.server.internal.service.guard.LeaseLookup;
 import dev.kvserver.server.internal.service.interceptor.ExtensionThreads;
-import dev.kvserver.server.internal.service.interceptor.SharedStream;
+import dev.kvserver.server.internal.service.rpc.SharedStream;
 import dev.kvserver.server.internal.shared.extension.CallStep;
 import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
 import io.grpc.Metadata;

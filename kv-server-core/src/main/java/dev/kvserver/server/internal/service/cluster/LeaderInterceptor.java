@@ -12,16 +12,15 @@ import dev.kvserver.proto.etcdserverpb.StatusRequest;
 import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
+import dev.kvserver.server.internal.service.rpc.SharedStream;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.support.loop.Agent;
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.Status;
 import io.grpc.health.v1.HealthGrpc;
 
 /**
@@ -169,10 +168,7 @@ public final class LeaderInterceptor implements ServerInterceptor, Agent {
 	 * A stream that is closed when there is no leader. To its service, the call looks
 	 * canceled, and anything that the service sends afterwards is dropped.
 	 */
-	private final class Stream<Q, A> extends SimpleForwardingServerCall<Q, A> {
-
-		/** Whether nothing more may be sent. Guarded by this. */
-		private boolean closed;
+	private final class Stream<Q, A> extends SharedStream<Q, A> {
 
 		/** Whether the call was closed because there is no leader. */
 		private volatile boolean ended;
@@ -217,40 +213,9 @@ public final class LeaderInterceptor implements ServerInterceptor, Agent {
 			}
 		}
 
-		/**
-		 * Returns {@code true} to the first caller, which must then close the call
-		 * without the lock.
-		 */
-		private synchronized boolean beginClose() {
-			boolean first = !this.closed;
-			this.closed = true;
-			return first;
-		}
-
 		@Override
 		public boolean isCancelled() {
 			return this.ended || super.isCancelled();
-		}
-
-		@Override
-		public synchronized void sendHeaders(Metadata headers) {
-			if (!this.closed) {
-				super.sendHeaders(headers);
-			}
-		}
-
-		@Override
-		public synchronized void sendMessage(A message) {
-			if (!this.closed) {
-				super.sendMessage(message);
-			}
-		}
-
-		@Override
-		public void close(Status status, Metadata trailers) {
-			if (beginClose()) {
-				super.close(status, trailers);
-			}
 		}
 
 	}

@@ -4,7 +4,7 @@ import java.util.Set;
 
 import dev.kvserver.api.internal.Text;
 import dev.kvserver.server.internal.service.auth.StreamAccess;
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import dev.kvserver.server.internal.service.rpc.SharedStream;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -22,16 +22,13 @@ import io.grpc.Status;
  * @param <Q> the request
  * @param <A> the response
  */
-final class RecheckedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+final class RecheckedCall<Q, A> extends SharedStream<Q, A> {
 
 	private final StreamAccess access;
 
 	private final String principal;
 
 	private final Set<RecheckedCall<?, ?>> open;
-
-	/** Changed under the lock, so that no message is sent during or after the close. */
-	private volatile boolean closed;
 
 	RecheckedCall(ServerCall<Q, A> call, StreamAccess access, String principal, Set<RecheckedCall<?, ?>> open) {
 		super(call);
@@ -43,10 +40,9 @@ final class RecheckedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 	/** Passes the call on to its service, and adds it to the open streams. */
 	ServerCall.Listener<Q> start(Metadata headers, ServerCallHandler<Q, A> next) {
 		ServerCall.Listener<Q> service = next.startCall(this, headers);
-		synchronized (this) {
-			if (!this.closed) {
-				this.open.add(this);
-			}
+		this.open.add(this);
+		if (isClosed()) {
+			this.open.remove(this);
 		}
 		return new Events(service);
 	}
@@ -62,40 +58,19 @@ final class RecheckedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 				+ (this.principal.isEmpty() ? "" : " with the principal " + Text.quote(this.principal));
 	}
 
-	boolean isClosed() {
-		return this.closed;
-	}
-
 	@Override
 	public boolean isReady() {
-		return !this.closed && super.isReady();
-	}
-
-	@Override
-	public synchronized void sendHeaders(Metadata headers) {
-		if (!this.closed) {
-			super.sendHeaders(headers);
-		}
-	}
-
-	@Override
-	public synchronized void sendMessage(A message) {
-		if (!this.closed) {
-			super.sendMessage(message);
-		}
+		return !isClosed() && super.isReady();
 	}
 
 	@Override
 	public void close(Status status, Metadata trailers) {
-		synchronized (this) {
-			if (this.closed) {
-				return;
-			}
-			this.closed = true;
+		try {
+			super.close(status, trailers);
+		}
+		finally {
 			this.open.remove(this);
 		}
-		// The transport may call the service at once, which takes the service's locks.
-		super.close(status, trailers);
 	}
 
 	private final class Events extends SimpleForwardingServerCallListener<Q> {
