@@ -223,7 +223,7 @@ public record EpochHistory(Epochs epochs) {
 	 * @param activity whether the owner of this history is serving, such as "not serving"
 	 */
 	public String describe(Instant lastWrite, String activity) {
-		return describe(lastWrite, "last write at about " + lastWrite.truncatedTo(ChronoUnit.SECONDS), activity);
+		return describe(lastWrite, "last write at or after " + lastWrite.truncatedTo(ChronoUnit.SECONDS), activity);
 	}
 
 	/**

@@ -49,7 +49,7 @@ class TimelineChoiceTests extends BackupFixture {
 		write(start("data"), "new");
 		assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> restoring("copy"))
 			.withMessageContainingAll("(revision 3, last write in the backup at some time before 2",
-					"data here (revision 2, last write at about 2",
+					"data here (revision 2, last write at or after 2",
 					"not serving). To continue with the backup, which loses nothing");
 		long revision;
 		try (KvServer copy = startDiscarding(() -> server("copy", this.options))) {

@@ -150,8 +150,8 @@ class TwoHistoriesTests {
 			cluster.put(1, "the majority goes on");
 			assertThat(cluster.get(0).health().reason()).contains("keeps its data");
 			await("the choices").until(() -> cluster.view(0).warnings().toString(),
-					(text) -> text.matches(".*of app-0 \\(revision %d, last write at about \\S+, not serving\\), set "
-						.concat(".* of app-1, app-2 \\(revision \\d+, last write at about \\S+, serving\\).*")
+					(text) -> text.matches(".*of app-0 \\(revision %d, last write at or after \\S+, not serving\\), "
+						.concat("set .* of app-1, app-2 \\(revision \\d+, last write at or after \\S+, serving\\).*")
 						.formatted(token)));
 			long last = cluster.get(1).status().revision();
 			discardWritesOf(losers, cluster);

@@ -257,7 +257,7 @@ class ClusterViewTests {
 	@Test
 	void aSideOfAChoiceHasItsRevisionItsLastWriteAndWhetherItServes() {
 		assertThat(ClusterView.describe(holder(1, 5).setLastWriteMillis(1000).setCurrent(true).build()))
-			.isEqualTo("(revision 5, last write at about 1970-01-01T00:00:01Z, serving)");
+			.isEqualTo("(revision 5, last write at or after 1970-01-01T00:00:01Z, serving)");
 		assertThat(ClusterView.describe(holder(1, 5).build())).isEqualTo("(revision 5, no known write, not serving)");
 	}
 
