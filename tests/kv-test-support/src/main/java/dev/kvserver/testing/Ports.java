@@ -5,7 +5,8 @@ import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -47,9 +48,12 @@ public final class Ports {
 	}
 
 	private static boolean tryReserve(int port) {
-		try {
+		// The probe does not listen. A process that is being started holds a copy of each
+		// socket for a moment, and the copy of a listening one would occupy the port.
+		try (Socket probe = new Socket()) {
 			reservations.put(port, new DatagramSocket(port, InetAddress.getLoopbackAddress()));
-			new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+			probe.setReuseAddress(true);
+			probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
 			return true;
 		}
 		catch (BindException ex) {
