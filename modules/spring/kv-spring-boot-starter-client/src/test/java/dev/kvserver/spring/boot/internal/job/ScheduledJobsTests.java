@@ -177,12 +177,18 @@ class ScheduledJobsTests extends JobInstances {
 
 	@Test
 	void longInitialDelayOutlastsDeployments() {
-		for (String name : List.of("first", "second", "third", "fourth")) {
-			Instance leader = start(name, Daily.class, "delay=24h").awaitLead();
-			advance("12h", leader);
-			leader.context.close();
-		}
-		assertThat(this.work.runs).containsExactly("second", "fourth");
+		leadForHalfTheDelay("first").context.close();
+		Instance second = leadForHalfTheDelay("second");
+		second.awaitRuns("second");
+		second.context.close();
+		leadForHalfTheDelay("third").context.close();
+		leadForHalfTheDelay("fourth").awaitRuns("second", "fourth");
+	}
+
+	private Instance leadForHalfTheDelay(String name) {
+		Instance leader = start(name, Daily.class, "delay=24h").awaitLead();
+		advance("12h", leader);
+		return leader;
 	}
 
 	@ParameterizedTest
